@@ -7,6 +7,7 @@ import { afterMarker, formatVersions } from "../../box/journal/markers.ts";
 import { replaceFile } from "../../box/journal/replace_file.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
+import { megabytes, type OnProgress, sometimes } from "../progress.ts";
 
 const name = "SHA256SUMS";
 
@@ -23,10 +24,14 @@ export function markUnfinished(folder: string): void {
 }
 
 /** Writes the checksums of these files, whose paths are relative to the folder. */
-export async function writeSums(folder: string, files: readonly string[]): Promise<void> {
-  const lines = await Promise.all(
-    files.map(async (file) => `${await sumOf(join(folder, file))}  ${file}\n`),
-  );
+export async function writeSums(
+  folder: string,
+  files: readonly string[],
+  onProgress?: OnProgress,
+): Promise<void> {
+  const sumOf = fileHasher(onProgress);
+  const lines: string[] = [];
+  for (const file of files) lines.push(`${await sumOf(join(folder, file))}  ${file}\n`);
   replaceFile(join(folder, name), lines.join(""));
 }
 
@@ -40,7 +45,7 @@ export const hasSums = (folder: string): boolean => exists(join(folder, name));
  * checksums is damaged itself.
  * @throws {OvidError} `format.newer`
  */
-export async function requireWhole(folder: string): Promise<void> {
+export async function requireWhole(folder: string, onProgress?: OnProgress): Promise<void> {
   const marker = join(folder, markerName);
   const list = join(folder, name);
   const [format, text] = [marker, list].map(textIfThere);
@@ -58,6 +63,7 @@ export async function requireWhole(folder: string): Promise<void> {
   if (text === "" || lines.map(([line]) => line).join("") !== text) {
     throw refuse(list, "it is damaged");
   }
+  const sumOf = fileHasher(onProgress);
   for (const [, sum, file = ""] of lines) {
     const problem = await sumOf(join(folder, file))
       .then((found) => found !== sum && "it is not as ovid backup wrote it", describeFileError);
@@ -92,8 +98,19 @@ function filesOfBackup(folder: string): string[] {
   return exists(join(folder, markerName)) ? [markerName, ...copied] : copied;
 }
 
-async function sumOf(path: string): Promise<string> {
-  const hash = (await import("node:crypto")).createHash("sha256");
-  for await (const bytes of (await Deno.open(path)).readable) hash.update(bytes);
-  return hash.digest("hex");
+/** Returns a function that gives the checksum of one file at a time. */
+function fileHasher(onProgress: OnProgress | undefined): (path: string) => Promise<string> {
+  const tell = sometimes(onProgress);
+  const part = new Uint8Array(1024 * 1024);
+  let bytes = 0;
+  return async (path) => {
+    const hash = (await import("node:crypto")).createHash("sha256");
+    using file = await Deno.open(path);
+    for (let count; (count = await file.read(part)) !== null;) {
+      hash.update(part.subarray(0, count));
+      bytes += count;
+      tell(() => `computed the checksums of ${megabytes(bytes)}`);
+    }
+    return hash.digest("hex");
+  };
 }

@@ -10,6 +10,7 @@ import { requireWhole } from "../backup/checksums.ts";
 import { readOwner } from "../data_owner.ts";
 import { describeFileError } from "../files.ts";
 import { readSecret } from "../keys/secret.ts";
+import type { OnProgress } from "../progress.ts";
 import { restoreDraftPrefix } from "./journals.ts";
 
 /**
@@ -19,13 +20,14 @@ import { restoreDraftPrefix } from "./journals.ts";
 export async function readBoxes(
   folder: string,
   refuse: (why: string) => Error,
+  onProgress?: OnProgress,
 ): Promise<StoredBox[]> {
   const entries = await Array.fromAsync(Deno.readDir(folder)).catch((error) => {
     const target = ifThere(() => Deno.lstatSync(folder).isSymlink && Deno.readLinkSync(folder));
     if (!target) throw refuse(describeFileError(error, "folder"));
     throw refuse(`it is only a link to the folder ${target} that was beside it; move that one`);
   });
-  await requireWhole(folder);
+  await requireWhole(folder, onProgress);
   readSecret(folder);
   const boxes: StoredBox[] = [];
   for (const { name } of entries.filter(({ isFile }) => !isFile)) {

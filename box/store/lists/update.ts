@@ -122,9 +122,7 @@ function updateListTables(
   const textsOf = (prefix: string): Texts => {
     const rows = new Map<string, string | null>();
     for (const [table, key, value] of changes) {
-      if (table !== "indexed" || !key.startsWith(prefix)) continue;
-      // A copy marks a row that it could not read by a text of its own.
-      rows.set(key, value?.startsWith("!") ? null : value);
+      if (table === "indexed" && key.startsWith(prefix)) rows.set(key, value);
     }
     // In key order, each page is read and written once.
     const texts = new Map<string, string | null>();
