@@ -38,6 +38,8 @@ export const gridLimits = {
   /** Nesting depth of objects and arrays. */
   depthMax: 128,
   agentsMax: 100_000,
+  /** The agents that all entries expand to: see part_count.ts. */
+  partsMax: 500_000,
   /** The boxes of one entry. */
   boxesMax: 99,
   shardsMax,

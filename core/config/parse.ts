@@ -16,6 +16,7 @@ import {
   type Source,
   sourceOf,
 } from "./problem.ts";
+import { countParts } from "./part_count.ts";
 import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type Services } from "./composite.ts";
 import { count, type Path, perhaps, quote, show } from "../text/wording.ts";
@@ -82,8 +83,12 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
   }
   const others = readOthers(form);
   const { services = builtInComposites, isStored = false } = options;
-  const agents = addComposites(
-    readAgents(form, services, isStored),
+  // The parts are counted before the entries are read, which already places their shards, and
+  // again with those of composites. A grid that a box has stored must open whatever its size.
+  const fits = (entries: Iterable<unknown>) => isStored || checkParts(root, form, entries);
+  const written = fits(form.agents.map(({ value }) => value)) ? form : emptyForm;
+  const all = addComposites(
+    readAgents(written, services, isStored),
     services,
     ({ id, type }, why) => {
       const found = `cannot become the agents of ${type}`;
@@ -94,6 +99,9 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
       });
     },
   );
+  const agents = fits(all.values().filter(({ type = "" }) => !services.has(type)))
+    ? all
+    : new Map<AgentId, DraftEntry>();
   const draft = { agents, services, ...others };
   const grid = problems.failed ? undefined : gridOf(draft, file);
   return { grid, draft, problems: problems.list(), source };
@@ -158,6 +166,19 @@ function reportNumber(root: Field, form: Form): void {
     ? { found: "has no agents", wanted: "at least one" }
     : { found: `has ${count(number, "agent")}`, wanted: `at most ${count(agentsMax, "agent")}` };
   holder.report(problem);
+}
+
+/** Reports entries that expand to too many agents. Returns whether they are within the limit. */
+function checkParts(root: Field | undefined, form: Form, entries: Iterable<unknown>): boolean {
+  const parts = countParts(entries);
+  if (parts <= gridLimits.partsMax) return true;
+  (form.agentsPath.length > 0 ? root?.get("agents") : root)?.report({
+    found: `expands to ${count(parts, "part")}`,
+    wanted: `at most ${count(gridLimits.partsMax, "part")}`,
+    hint:
+      'An agent with "boxes" has three for each copy of each shard, and one on every box. Use fewer agents, shards or copies',
+  });
+  return false;
 }
 
 function readAgents(form: Form, services: Services, isStored: boolean): Map<AgentId, DraftEntry> {

@@ -4,6 +4,7 @@ import { agentId, virtualId } from "../id.ts";
 import { gridLimits } from "./form.ts";
 import { natsServers } from "../grid/nats_servers.ts";
 import { parseGrid } from "./parse.ts";
+import { countParts } from "./part_count.ts";
 import { describeProblem } from "./problem.ts";
 import { verySlow } from "../../tests/rigs/slow.ts";
 
@@ -405,6 +406,21 @@ verySlow.test("parseGrid: has limits on the text and its agents", () => {
     first([...agents, ["x", 0]]),
     "the grid has 100,001 agents, expected at most 100,000 agents",
   );
+});
+
+Deno.test("parseGrid: counts the parts of a grid before it expands them", () => {
+  const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3", "127.0.0.1:4"];
+  const entries = (length: number, entry: object) =>
+    Object.fromEntries(Array.from({ length }, (_, at) => [`a${at}`, { type: "a", ...entry }]));
+  assertStringIncludes(
+    words(entries(2000, { boxes, shard: { by: "key", into: 99 } })).join(),
+    "the grid expands to 2,384,000 parts, expected at most",
+  );
+  for (const shard of [undefined, { by: "key", into: 5 }, { by: "key", into: 5, copies: 3 }]) {
+    const agents = { ...entries(3, { boxes, shard }), lone: { type: "a", box: "127.0.0.1:5" } };
+    const { grid } = parseGrid(JSON.stringify(agents), "g.json");
+    assertEquals(countParts(Object.values(agents)), grid?.agents.size);
+  }
 });
 
 Deno.test("parseGrid: refuses what is nested too deeply", () => {
