@@ -79,7 +79,7 @@ export class EntityCache {
    * Evicted entries that {@linkcode CacheObserver.mustKeep} holds on to. Disjoint from `#cached`.
    */
   readonly #pinned = new Map<string, CacheEntry>();
-  /** The entries for the next {@linkcode trim} to evict, because their agent calls them cold. */
+  /** The entries for the next {@linkcode trim} to evict: deleted, or cold to their agent. */
   readonly #cold: CacheEntry[] = [];
   /** The dirty entries for the next flush, resident or evicted. */
   #changed = new SortedMap<CacheEntry>();
@@ -617,7 +617,8 @@ export class EntityCache {
     assert(this.#imported >= 0, "each imported entity was counted");
     entry.isImported = false;
     entry.records = undefined;
-    if (entry.state && this.#code.definition.derived?.isCold?.(entry.state)) this.#cold.push(entry);
+    const isCold = entry.state && this.#code.definition.derived?.isCold?.(entry.state);
+    if (isCold || !entry.exists) this.#cold.push(entry);
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);

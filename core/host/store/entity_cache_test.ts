@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertStrictEquals } from "@std/assert";
 import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -34,4 +34,20 @@ Deno.test("a cold entity leaves memory once its row is encoded, and can be read 
     collectGarbage();
     assertEquals([state.deref() === undefined, entities.get("a")], [isCold, copy]);
   }
+});
+
+Deno.test("a deleted entity leaves the cache once its row is encoded, and displaces no other", () => {
+  const agent = new Accounts(accountOf(), { entities: 3 });
+  agent.act("kept", "note:1");
+  const { entities } = agent.data;
+  const state = entities.peek("kept");
+  entities.rowOf("kept");
+  for (const key of "abcdefgh") {
+    agent.act(key, "note:1");
+    agent.act(key, "delete");
+    entities.rowOf(key);
+    entities.trim();
+  }
+  assertStrictEquals(entities.peek("kept"), state);
+  assertEquals(entities.size, 1);
 });
