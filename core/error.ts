@@ -55,14 +55,66 @@ export function isBrokenBelief(error: unknown): boolean {
   return readField(error, "isAssertion") === true;
 }
 
-/** The stack of any thrown value, with its message. */
-export function stackOf(error: unknown): string {
-  return error instanceof Error ? error.stack ?? error.message : String(error);
+/** Whether the stack has overflowed, or an error has that as its cause. */
+export function isStackOverflow(error: unknown): boolean {
+  for (let depth = 0; depth < causeLimits.depth && error instanceof Error; depth++) {
+    // V8 throws a SyntaxError if it happens while a regular expression is compiled.
+    if (error instanceof RangeError || error instanceof SyntaxError) {
+      const { message } = error;
+      if (message === overflowMessage) return true;
+      const isOfPattern = message.startsWith("Invalid regular expression: ");
+      if (
+        isOfPattern && (message.endsWith(overflowMessage) || message.endsWith("Stack overflow"))
+      ) {
+        return true;
+      }
+    }
+    error = error.cause;
+  }
+  return false;
 }
 
-/** The message of any thrown value. */
+export const overflowMessage = "Maximum call stack size exceeded";
+
+/** The stack of any thrown value, with its message. A huge one loses its middle. */
+export function stackOf(error: unknown): string {
+  const stack = error instanceof Error ? readField(error, "stack") : undefined;
+  return typeof stack === "string" ? withinTextLimit(stack) : messageOf(error);
+}
+
+/** The message of any thrown value. A huge one loses its middle. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  try {
+    const message: unknown = error instanceof Error ? error.message : error;
+    return isSlowToShow(message) ? cannotBeShown : withinTextLimit(String(message));
+  } catch {
+    return cannotBeShown;
+  }
+}
+
+export const cannotBeShown = "it threw a value that cannot be shown";
+
+/** Whether a value is a long or a nested list, which `String` may take minutes to join. */
+function isSlowToShow(value: unknown): boolean {
+  if (ArrayBuffer.isView(value)) return value.byteLength > textLengthMax;
+  return Array.isArray(value) && (value.length > errorLengthMax || value.some(isList));
+}
+
+const isList = (value: unknown): boolean => Array.isArray(value) || ArrayBuffer.isView(value);
+
+/** The most characters of an error's text. Without a limit, even adding a prefix could throw. */
+const textLengthMax = 1 << 20;
+
+/** Cuts the middle out of a huge text. The end of a stack has its frames. */
+export function withinTextLimit(text: string): string {
+  if (text.length <= textLengthMax) return text;
+  // The cuts are at white space, since half of a secret would not be redacted.
+  const start = text.slice(0, errorLengthMax * 4);
+  const end = text.slice(-errorLengthMax * 4);
+  const head = start.slice(0, Math.max(0, start.lastIndexOf(" ")));
+  const tail = end.includes("\n") ? end.slice(end.indexOf("\n")) : "";
+  return `${head} [${text.length - head.length - tail.length} characters omitted]${tail}`
+    .trimStart();
 }
 
 /** How many characters of an error's message are stored. */
@@ -96,7 +148,7 @@ export function causeOf(
   redact = (text: string): string => text,
 ): StoredCause | undefined {
   const stored = (text: string) => {
-    const redacted = redact(text);
+    const redacted = redact(withinTextLimit(text));
     const isKept = wordsOnly.test(text) && !/^\[[^\]]*\]$/.test(redacted);
     return (isKept ? text : redacted).slice(0, causeLimits.length);
   };

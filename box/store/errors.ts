@@ -2,7 +2,7 @@
 // matched by their messages, since Deno's `node:sqlite` gives nothing else.
 
 import { dirname } from "@std/path";
-import { OvidError } from "../../core/error.ts";
+import { isStackOverflow, OvidError } from "../../core/error.ts";
 import { fullCause, storeError, unavailableError } from "../../core/store.ts";
 import { exists, ifThere } from "../if_there.ts";
 
@@ -17,6 +17,8 @@ const remedies = Object.entries({
 
 /** The error for a failed read. An unknown failure counts as damage: a bad sector gives only "disk I/O error". */
 export function readError(path: string, why: string, cause?: unknown): OvidError {
+  // A handler's deep recursion says nothing about the store.
+  if (isStackOverflow(cause)) throw cause;
   const remedy = remedyOf(why) ?? readOnlyRemedyOf(path, why);
   return remedy ? unavailableError(path, `${why}. ${remedy}`, cause) : storeError(path, why, cause);
 }

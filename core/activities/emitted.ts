@@ -7,7 +7,7 @@ import {
 } from "../contract/activity.ts";
 import type { AnyMessage, Protocol } from "../contract/agent.ts";
 import { copyJson } from "../data/data.ts";
-import { jsonLength, lengths, validateSize } from "../data/lengths.ts";
+import { measureEvent } from "../data/lengths.ts";
 import { fieldsOf, ownValue } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { describeMismatch } from "../schema/schema.ts";
@@ -62,11 +62,9 @@ export function readEmitted(
   let problem: string | undefined;
   try {
     const event = copyJson(given) as AnyMessage;
-    const sent = [{ key, event }];
-    const length = jsonLength(sent);
-    problem = validateSize(sent, lengths.part, length)?.replace("operation", "event") ??
-      (agent && validateEvent(agent, event));
-    if (problem === undefined) return { event, length };
+    const size = measureEvent([{ key, event }]);
+    problem = "problem" in size ? size.problem : agent && validateEvent(agent, event);
+    if (problem === undefined && "length" in size) return { event, length: size.length };
   } catch (error) {
     problem = messageOf(error);
   }

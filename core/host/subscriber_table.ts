@@ -4,7 +4,7 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { copyJson } from "../data/data.ts";
-import { lengths, validateSize } from "../data/lengths.ts";
+import { measureEvent } from "../data/lengths.ts";
 import { eventLimits, eventType, type Subscribe, subscribedType } from "../messages/events.ts";
 import type { AgentId } from "../id.ts";
 import type { Step } from "./step.ts";
@@ -60,10 +60,9 @@ export function publishedOf({ instance, scope }: EventStep, given: AnyMessage): 
   const event = copyJson(given);
   instance.requireOwn(event, "publish");
   const published = scope?.key === undefined ? { event } : { key: scope.key, event };
-  // The array stands for the extra level of nesting that the message to a proxy adds.
-  const problem = validateSize([published], lengths.part);
-  if (problem === undefined) return published;
-  throw new RangeError(`Cannot publish ${event.type}: ${problem.replace("operation", "event")}`);
+  const size = measureEvent([published]);
+  if ("length" in size) return published;
+  throw new RangeError(`Cannot publish ${event.type}: ${size.problem}`);
 }
 
 /** Sends an event to each matching subscriber. Called after the publishing handler has returned. */

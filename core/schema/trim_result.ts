@@ -2,7 +2,8 @@
 // use, so the schema's output will not always do: a transform would run twice. Standard Schema does not list the fields of
 // a schema, so this makes several candidates, and takes one that parses to the same output as the whole result.
 
-import { dataDepthMax, isPlainObject } from "../data/data.ts";
+import { dataDepthMax, dataLengthMax, isPlainObject } from "../data/data.ts";
+import { isFarLongerWithoutStrings } from "../data/least_length.ts";
 import { fieldsOf } from "../data/record.ts";
 import { unlessThrown } from "../error.ts";
 import { declaredSchemaOf, type Schema, validate } from "./schema.ts";
@@ -21,6 +22,10 @@ export function trimResult<T>(
   const schema = dropping(declaredSchemaOf(declared));
   const whole = validate(schema, result);
   if (!whole.ok) return undefined;
+  // Making a candidate from a huge value could fill the memory.
+  if ([whole.value, result].every((each) => isFarLongerWithoutStrings(each, dataLengthMax))) {
+    return undefined;
+  }
   // Arktype's output keeps the classes of the objects that it has checked field by field.
   const ignoresClasses = schema["~standard"].vendor === "arktype";
   const candidates = [

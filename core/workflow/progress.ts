@@ -4,7 +4,7 @@
 // state unread, so all replicas keep equal states without a new format.
 
 import { copyJson, type Json } from "../data/data.ts";
-import { isWithinBytes, jsonBytes, valueBytesMax } from "../data/lengths.ts";
+import { describeSize, isWithinBytes, jsonBytes, valueBytesMax } from "../data/lengths.ts";
 import { dropUnknown } from "../schema/fields/unknown.ts";
 import { describeJsonMismatch } from "../schema/quick_check.ts";
 import type { Workflow } from "./flow.ts";
@@ -26,7 +26,7 @@ export function checkedProgress(workflow: Workflow, given: unknown): Json | unde
   if (problem !== undefined) throw new TypeError(problem);
   const known = unknownFields === "drop" ? dropUnknown(schema, progress) : progress;
   if (isWithinBytes(known, progressBytesMax)) return known as Json | undefined;
-  const bytes = jsonBytes(known);
+  const bytes = describeSize(known, jsonBytes);
   throw new TypeError(
     `the value has ${bytes} bytes of JSON, expected at most ${progressBytesMax}. Report a summary, and return large data as the output`,
   );

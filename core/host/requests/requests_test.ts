@@ -243,3 +243,24 @@ Deno.test("a definition whose requests contradict it is refused", () => {
   refused({ queries: { total: "total" } }, "queries names total, which has no handler");
   refused({ queries: { add: "total" } }, "add is in both requests and queries");
 });
+
+Deno.test("an answer that is too large is not stored, and a repetition gets the same failure", () => {
+  const agent = new Stepper(defineAgent({
+    type: "archive",
+    protocol: { export: z.object({}), file: z.object({ text: z.string() }) },
+    requests: { export: "file" },
+    durable: z.object({ exports: z.int().default(0) }),
+    on: {
+      export({ durable }, _message, ctx) {
+        ctx.update({ exports: durable.exports + 1 });
+        ctx.answer({ type: "file", text: "x".repeat(5_000_000) });
+      },
+    },
+  }));
+  const first = agent.request("ann", 1, { type: "export" });
+  assertEquals(codeOf(first), "tooLarge");
+  agent.restart();
+  assertEquals(agent.request("ann", 1, { type: "export" }), first);
+  const stored = agent.ledger.answers.sessions.recent.get("ann").answers.get(1);
+  assertEquals([stored.code, agent.durable.exports], ["tooLarge", 1]);
+});

@@ -3,7 +3,7 @@
 
 import { finish } from "../../data/capture.ts";
 import { readJson } from "../../data/json.ts";
-import { assert } from "../../error.ts";
+import { assert, isStackOverflow } from "../../error.ts";
 import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
 import {
   applyToAnswers,
@@ -161,6 +161,7 @@ export class StoredLedger {
       const text = this.#queues.size === 0 ? undefined : this.#rows.get("work", rowKeyOf(id));
       return text === undefined ? undefined : readJson(text) as Work;
     } catch (error) {
+      if (isStackOverflow(error)) throw error;
       // Treat the row as missing, so that one damaged row does not stop the work of other entities.
       return void this.#owner.damaged(error);
     }

@@ -309,7 +309,8 @@ export class Dispatcher {
       this.#effects.settle(instance);
       durable.commit();
       this.#effects.tracing.commit();
-    } catch (error) {
+    } catch (thrown) {
+      const error = context.tracker.errorFor(thrown);
       this.#effects.rollBack();
       instance.watcher?.onRollBack();
       this.#queue.truncate(queued);
