@@ -4,6 +4,7 @@
 import { finish } from "../core/data/capture.ts";
 import { AgentInstance } from "../core/host/handlers/instance.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
+import { plainStateIn } from "../core/host/records/entity_row.ts";
 import { type Ledger, ledgerOf, ownOf } from "../core/host/records/ledger.ts";
 import { replay } from "../core/host/records/replay.ts";
 import { findNaN, nanError } from "../core/host/records/stored_state.ts";
@@ -40,14 +41,33 @@ export interface StoredStates<Key = string | null> {
   readonly size: number;
   keys(): Iterable<Key>;
   get(key: Key): unknown;
+  /** The stored JSON of a state that `get` has just returned; undefined if loading may have changed it. */
+  jsonOf?(key: Key, state: unknown): string | undefined;
 }
 
-export type CachedEntities = Pick<EntityCache, "size" | "keys" | "peek">;
+export type CachedEntities = Pick<
+  EntityCache,
+  "size" | "keys" | "peek" | "isUnwritten" | "rowOf" | "code"
+>;
+
+/** Calls `read` with entities. It may call it again with those of another replica. */
+export type EntityReader = <T>(read: (entities: CachedEntities) => T) => T;
 
 /** Decodes one entity at a time, and keeps none. */
-export function statesIn(entities: CachedEntities): StoredStates<string> {
-  const { size } = entities;
-  return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
+export function statesIn(reading: EntityReader): StoredStates<string> {
+  const keys = (from: string, limit: number) => reading((entities) => entities.keys(from, limit));
+  return {
+    size: reading(({ size }) => size),
+    keys: () => entityKeysIn({ keys }),
+    get: (key) => reading((entities) => entities.peek(key)),
+    jsonOf: (key, state) => reading((entities) => storedJsonOf(entities, key, state)),
+  };
+}
+
+function storedJsonOf(entities: CachedEntities, key: string, state: unknown): string | undefined {
+  const { version, derived } = entities.code.definition;
+  if (entities.isUnwritten(key) || derived?.updates?.hasImplied(state)) return undefined;
+  return plainStateIn(entities.rowOf(key) ?? "", version);
 }
 
 /** Loads data as a start would. The instance must not run. */
@@ -80,7 +100,7 @@ export function openStates(
   // Replicas in format 3 have their entities in the log, and no store.
   const logged = log && requireRunnable(agent, log);
   const data = logged === undefined ? instance.stores[0] : undefined;
-  if (data?.hasEntities) return { states: statesIn(data.entities), ledger };
+  if (data?.hasEntities) return { states: statesIn((read) => read(data.entities)), ledger };
   const whole = log ? logged : fieldsOf(instance.state).durable;
   if (agent.keyedBy === undefined) return { states: new Map([[null, whole]]), ledger };
   return { states: whole instanceof Map ? whole : new Map(), ledger };

@@ -192,7 +192,7 @@ export function* keysIn(
   }
 }
 
-const usualBatch: BatchSize = { rows: 1024, length: 1_000_000 };
+export const usualBatch: BatchSize = { rows: 1024, length: 1_000_000 };
 
 /** The rows of a table in batches, ascending. Rows may change between two batches. */
 export function* batchesIn(

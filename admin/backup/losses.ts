@@ -98,14 +98,9 @@ async function borrow({ link, store }: Lender, row: WantedRow): Promise<string |
   }
 }
 
-/**
- * Names the lost rows and disks of a point; undefined if it has none.
- *
- * @param only The name of the only agent that the point has.
- */
+/** Names the lost rows and disks of a point; undefined if it has none. */
 export function describeLosses(
   { stores, disks = [] }: Pick<Point, "stores" | "disks">,
-  only?: string,
 ): string | undefined {
   const losses = [...Map.groupBy(stores, ({ owner }) => owner)].flatMap(([owner, own]) => {
     const rows = own.flatMap(({ lost = [] }) => lost);
@@ -114,7 +109,7 @@ export function describeLosses(
   for (const { box, lost = [] } of disks) {
     const names = new Set(lost.map(entryOfData));
     for (const name of names) {
-      if (name === (only ?? name)) losses.push(`${name} has lost its data with a disk of ${box}`);
+      losses.push(`${name} has lost its data with a disk of ${box}`);
     }
   }
   return losses.sort().join("; ") || undefined;

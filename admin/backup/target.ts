@@ -57,6 +57,7 @@ export interface BackupTarget {
   append(file: Copied, bytes: Uint8Array): Promise<void>;
   /** The rows that this id has now will count only if they are written again before the scan ends. */
   beginScan(store: Copied): Promise<void>;
-  writeRows(store: Copied, lines: Uint8Array): Promise<void>;
+  /** @param isScan Whether the rows continue the scan. Otherwise they are changes. */
+  writeRows(store: Copied, lines: Uint8Array, isScan: boolean): Promise<void>;
   endScan(store: Copied): Promise<void>;
 }

@@ -2,13 +2,14 @@
 // copied to a temporary folder, so that a slow reader holds up no box.
 
 import { tmpdir } from "node:os";
-import { join } from "@std/path";
-import { backupGrid } from "../../admin/backup/backup.ts";
 import { Unavailable } from "../../admin/backup/box_link.ts";
-import type { CopiedStore } from "../../admin/backup/target.ts";
+import { reachOf } from "../../admin/backup/reach.ts";
+import { copyPoint } from "../../admin/backup/single.ts";
+import type { CopiedStore, Point } from "../../admin/backup/target.ts";
 import { type DumpedAgent, findAgent } from "../../admin/offline/dump/agent.ts";
 import { dumpLines } from "../../admin/offline/dump/lines.ts";
 import { placesOf } from "../../admin/offline/dump/places.ts";
+import { DumpTarget, type SpooledStores } from "../../admin/offline/dump/target.ts";
 import { gridFolder } from "../../admin/folders.ts";
 import { journalsIn } from "../../admin/offline/journals.ts";
 import { describeLostDisks } from "../../admin/offline/lost_disks.ts";
@@ -95,31 +96,38 @@ function dumpRunning(
   agent: DumpedAgent,
   call: ParsedArguments,
 ): Promise<number> {
-  const options = { ...readReach(call, loaded.grid), only: agent.entry.id, onProgress: printError };
-  return withDraft({ dir: tmpdir(), prefix: "ovid-dump-" }, async (draft, signal) => {
-    const folder = join(draft, "data");
-    await backupGrid(loaded, folder, { ...options, signal }).catch((error) => {
-      // If rows are lost, the backup throws but keeps its folder. The dump names those entities.
-      if (isFolder(folder)) return;
+  const reaching = readReach(call, loaded.grid);
+  const only = agent.entry.id;
+  return withDraft({ dir: tmpdir(), prefix: "ovid-dump-" }, async (folder, signal) => {
+    const reach = await reachOf(loaded, reaching);
+    using target = new DumpTarget(folder);
+    const options = { only, signal, onProgress: printError };
+    const finish = (point: Point) => target.finish(point);
+    const spooled = await copyPoint(reach, target, options, finish).catch((error) => {
       if (!(error instanceof Unavailable)) throw error;
       throw new Error(
-        `Cannot dump ${options.only} from ${error.what}: ${error.why}\n` +
+        `Cannot dump ${only} from ${error.what}: ${error.why}\n` +
           `If the grid is stopped, add --data ${pastable(gridFolder(loaded.path))}`,
       );
     });
-    return await dumpFolder(agent, folder, "the running grid");
+    return await dumpFolder(agent, folder, "the running grid", spooled);
   });
 }
 
 /** @param source The folder's name in error messages. */
-async function dumpFolder(agent: DumpedAgent, folder: string, source: string): Promise<number> {
+async function dumpFolder(
+  agent: DumpedAgent,
+  folder: string,
+  source: string,
+  spooled?: SpooledStores,
+): Promise<number> {
   const { id } = agent.entry;
   const refuse = (why: string) => new UsageError(`Cannot dump ${id} from ${source}: ${why}`);
   if (isFolder(folder) && journalsIn(folder).some(isLocked)) {
     throw refuse("a box is running on these data. Leave out --data");
   }
   const boxes = await readBoxes(folder, refuse);
-  const places = await Promise.try(placesOf, agent, boxes).catch((error) => {
+  const places = await Promise.try(placesOf, agent, boxes, spooled).catch((error) => {
     throw refuse(messageOf(error));
   });
   const isOwn = (part: string) => part === id || isPartOf(part, id);

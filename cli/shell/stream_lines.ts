@@ -6,7 +6,7 @@ import { messageOf } from "../../core/error.ts";
 import { printableLines } from "../../core/text/escape.ts";
 import { writeText } from "../../box/streams.ts";
 
-const chunkLength = 64 * 1024;
+const chunkLength = 256 * 1024;
 
 /** Until the result is disposed, what users' code prints by `console` goes to standard error. */
 export function divertConsole(): Disposable {

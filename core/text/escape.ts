@@ -24,6 +24,8 @@ export function printable(text: string): string {
 
 /** The same for a text of several lines: it keeps its line feeds and tabs. */
 export function printableLines(text: string): string {
+  // This test takes a fraction of the time of the search below.
+  if (!/[^\t\n -~]/.test(text)) return text;
   return text.replace(
     unprintable,
     (sign) => sign === "\n" || sign === "\t" ? sign : escapeOf(sign),

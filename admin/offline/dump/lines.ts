@@ -70,7 +70,7 @@ function lineOf(
     if (state === undefined) throw new Error("its store lists it, but has no state for it");
     const misfit = definition.derived?.updates?.findMisfit(state);
     if (misfit !== undefined) onMisfit(`${what} does not fit its schema: ${misfit}`);
-    return `{"key":${quoted},"state":${encodeState(state)}}`;
+    return `{"key":${quoted},"state":${states.jsonOf?.(key, state) ?? encodeState(state)}}`;
   } catch (error) {
     onMissing(`Cannot read ${what}: ${messageOf(error)}`);
   }

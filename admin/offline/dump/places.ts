@@ -21,7 +21,9 @@ import {
   type StoredBox,
   storedVersionOf,
 } from "../../change/stored_version.ts";
+import { readingAhead } from "../read_ahead.ts";
 import type { DumpedAgent } from "./agent.ts";
+import type { SpooledStores } from "./target.ts";
 
 /** A single box, or a group. */
 export interface DumpSource {
@@ -39,7 +41,11 @@ export interface Places {
 }
 
 /** @throws {Error} unless the boxes have one set of data, which this agent has written. */
-export function placesOf(agent: DumpedAgent, stored: readonly StoredBox[]): Places {
+export function placesOf(
+  agent: DumpedAgent,
+  stored: readonly StoredBox[],
+  spooled?: SpooledStores,
+): Places {
   const { entry: { id: name }, services } = agent;
   const { progress, boxes } = storedVersionOf(stored);
   if (progress !== undefined && !isFinished(progress)) {
@@ -51,9 +57,11 @@ export function placesOf(agent: DumpedAgent, stored: readonly StoredBox[]): Plac
   const latest = progress &&
     parseGrid(progress.change.to.text, "", { services, isStored: true }).grid;
   const images = new Map<AgentId, DurableImage | undefined>();
-  for (const [id, image] of boxes.flatMap((box) => imagesIn(box, agent, latest))) {
-    if (image && images.get(id)) throw new Error(`two boxes have data of "${id}"`);
-    images.set(id, image ?? images.get(id));
+  for (const box of boxes) {
+    for (const [id, image] of imagesIn(box, agent, latest)) {
+      if (image && images.get(id)) throw new Error(`two boxes have data of "${id}"`);
+      images.set(id, image ? readingInBulk(image, box, spooled) : images.get(id));
+    }
   }
   if (images.size === 0) throw new Error("no box has data of that agent");
   const byGroup = Map.groupBy(images, ([id]) => replicaPartOf(id)?.group);
@@ -63,6 +71,18 @@ export function placesOf(agent: DumpedAgent, stored: readonly StoredBox[]): Plac
     groups: allGroups(name, [...byGroup.keys()].filter((group) => group !== undefined))
       .map((group) => ({ name: group, images: new Map(byGroup.get(group)) })),
   };
+}
+
+/** The same image, whose stores are read from their spools, or else in batches. */
+function readingInBulk(
+  image: DurableImage,
+  { journal }: StoredBox,
+  spooled?: SpooledStores,
+): DurableImage {
+  const { stores } = image;
+  if (stores === undefined) return image;
+  const view = (name: string) => spooled?.(journal, name) ?? readingAhead(stores.view(name));
+  return { ...image, stores: { view } };
 }
 
 /** @param latest The grid after the last change. Without it, outdated data count too, and conflict with the others. */

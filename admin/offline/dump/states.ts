@@ -4,6 +4,7 @@
 import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
 import {
   type CachedEntities,
+  type EntityReader,
   loadOffline,
   openStates,
   requireRunnable,
@@ -145,9 +146,9 @@ function entitiesOf(survivor: Survivor): CachedEntities | OvidError {
 function fromAnyReplica(
   replicas: readonly AgentEntry[],
   open: (replica: AgentEntry) => CachedEntities | OvidError,
-): CachedEntities {
+): EntityReader {
   const opened = new Map<AgentEntry, CachedEntities | OvidError>();
-  function tryEach<T>(read: (entities: CachedEntities) => T): T {
+  return (read) => {
     let damage: unknown;
     for (const replica of replicas) {
       const entities = opened.getOrInsertComputed(replica, open);
@@ -162,10 +163,5 @@ function fromAnyReplica(
     // A backup has the store of only one replica, so the absence of the others is not the reason.
     throw damage ??
       new OvidError("store.corrupt", Array.from(opened.values(), messageOf).join(". "));
-  }
-  return {
-    size: tryEach(({ size }) => size),
-    keys: (from, limit) => tryEach((entities) => entities.keys(from, limit)),
-    peek: (key) => tryEach((entities) => entities.peek(key)),
   };
 }

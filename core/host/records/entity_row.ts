@@ -111,6 +111,18 @@ export function parseRow(text: string): EntityRow {
   return (text.includes('{"$') ? decodeData(text) : readJson(text)) as EntityRow;
 }
 
+const plainStart = /^\{"version":(\d+),(?:"digest":\d+,)?"state":\{/;
+
+/**
+ * The JSON of the state in a row of this version. Undefined if the row has records, or if the state
+ * is no object, or has a value that JSON lacks or a field of Ovid's own.
+ */
+export function plainStateIn(text: string, version: number): string | undefined {
+  const start = plainStart.exec(text);
+  if (start === null || Number(start[1]) !== version || !text.endsWith("}}")) return undefined;
+  return /\{"\$|"ovid\./.test(text) ? undefined : text.slice(start[0].length - 1, -1);
+}
+
 export const versionOfRow = (text: string): number =>
   Number.parseInt(text.slice(versionStart.length, versionStart.length + 16));
 

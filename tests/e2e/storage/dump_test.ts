@@ -1,6 +1,9 @@
 // `ovid dump` on real boxes. tests/releases/dump_test.ts has old and damaged data.
 
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { join } from "@std/path";
+import { DatabaseSync } from "node:sqlite";
+import { journalsIn } from "../../../admin/offline/journals.ts";
 import { backupGrid } from "../../../box/mod.ts";
 import { AgentClient } from "../../../client/mod.ts";
 import { eventually } from "../../eventually.ts";
@@ -176,3 +179,63 @@ Deno.test(
     });
   },
 );
+
+Deno.test("ovid dump reads a store with the journal since, and names a damaged row", async (test) => {
+  using workspace = new Workspace();
+  const [file, cwd] = [workspace.file("grid.json"), workspace.path];
+  const [box] = freePorts(1).map((port) => `127.0.0.1:${port}`);
+  const withAlarm = note
+    .replace("on: {", 'timers: ["due"], onTimer: { due() {} }, on: {')
+    .replace("else ctx.update({ text });", '$& if (text) ctx.setAlarm("due", ctx.wallNow + 1e9);');
+  Deno.writeTextFileSync(workspace.file("note.ts"), withAlarm);
+  const agents = { single: { type, box }, group: { type, boxes: [box] } };
+  Deno.writeTextFileSync(file, JSON.stringify({ agents }));
+  await using first = new Running(["box", file, box, "--new"]);
+  await first.up();
+  const expected = new Map<string, string>();
+  async function put(keys: readonly string[], text: string): Promise<void> {
+    for (const agent of Object.keys(agents)) {
+      await using client = new AgentClient({ agent, boxes: [box], deadlineMs: 60_000 });
+      await Promise.all(
+        keys.map((key) => client.ask({ type: "put", key, text }, { idempotencyKey: `=${text}` })),
+      );
+    }
+    for (const key of keys) text === "" ? expected.delete(key) : expected.set(key, text);
+  }
+  async function compact(): Promise<void> {
+    const { code, stderr } = await ovid(["compact", file], { cwd });
+    assertEquals(code, 0, stderr);
+  }
+  const keys = Array.from({ length: 300 }, (_, at) => `k${at}`);
+  await put(keys, "first".padEnd(200, "."));
+  await compact();
+
+  await test.step("the records apply without the store's idempotency keys and alarms", async () => {
+    await put([...keys.slice(0, 50), "new"], "second");
+    await put(keys.slice(40, 60), "");
+    for (const agent of Object.keys(agents)) {
+      const { code, stdout, stderr } = await ovid(["dump", file, agent], { cwd });
+      assertEquals([code, textsIn(stdout)], [0, expected], stderr);
+    }
+  });
+
+  await test.step("a damaged row is named, and the other entities are dumped", async () => {
+    await compact();
+    await first[Symbol.asyncDispose]();
+    const [journal] = journalsIn(workspace.file(".ovid/grid"));
+    for (const { name } of [...Deno.readDirSync(journal)]) {
+      if (!name.endsWith(".sqlite")) continue;
+      const database = new DatabaseSync(join(journal, name));
+      database.exec("update entity set value = value || ' ' where key = 'k200'");
+      database.close();
+    }
+    expected.delete("k200");
+    await using second = new Running(["box", file, box]);
+    await second.up();
+    for (const agent of Object.keys(agents)) {
+      const { code, stdout, stderr } = await ovid(["dump", file, agent], { cwd });
+      assertMatch(stderr, /Cannot read entity "k200"/);
+      assertEquals([code, textsIn(stdout)], [1, expected], stderr);
+    }
+  });
+});
