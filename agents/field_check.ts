@@ -40,6 +40,22 @@ interface Counted {
   readonly tally: FieldTally;
 }
 
+/** Counts the entities of one agent or replica. */
+export interface FieldPass {
+  /**
+   * Counts the next entity, in the order of the stored keys.
+   *
+   * @param recorded Its state, if the caller has that exactly as it is stored. That saves loading it again.
+   */
+  add(key: string, recorded?: unknown): void;
+  /**
+   * Counts the remaining entities, and adds all to the reports.
+   *
+   * @throws {Error} if the data cannot be read.
+   */
+  finish(tell?: (progress: () => string) => void): void;
+}
+
 export class FieldCheck {
   readonly #definitions: Definitions;
   readonly #unconverted: Definitions;
@@ -58,7 +74,25 @@ export class FieldCheck {
    *
    * @throws {Error} if they cannot be read.
    */
-  add(entry: AgentEntry, data: StoredData, tell?: (progress: () => string) => void): void {
+  add(entry: AgentEntry, data: StoredData): void {
+    this.begin(entry, data)?.finish();
+  }
+
+  /** Like {@linkcode add}, for a caller that goes through the entities itself. Undefined if the data do not count. */
+  begin(entry: AgentEntry, data: StoredData): FieldPass | undefined {
+    try {
+      return this.#begin(entry, data);
+    } catch (error) {
+      return {
+        add() {},
+        finish(): never {
+          throw error;
+        },
+      };
+    }
+  }
+
+  #begin(entry: AgentEntry, data: StoredData): FieldPass | undefined {
     const agent = this.#definitions.get(wholeType(entry.type));
     const role = roleOf(entry.type);
     if (agent?.derived?.updates === undefined) return;
@@ -72,14 +106,26 @@ export class FieldCheck {
     const stored = loadStates(entry, this.#unconverted, data);
     const applied = agent.derived?.updates.hasRecord ? this.#applied(entry, data) : undefined;
     const tally = new FieldTally();
-    for (const key of stored.keys()) {
-      if (key === null && Object.keys(fieldsOf(stored.get(key))).length === 0) continue;
-      tally.add(key ?? name, findingsOf(agent, key, stored, applied));
-      tell?.(() => `compared ${tally.entities} of ${stored.size} entities of ${name}`);
-    }
-    const isKeyed = agent.keyedBy !== undefined;
-    const isFormer = role === "former";
-    this.#counted.set(place, { agent: agentOfGroup(group), isKeyed, isFormer, rank, tally });
+    let added = 0;
+    const add = (key: string | null, recorded?: unknown): void => {
+      added++;
+      if (key === null && Object.keys(fieldsOf(stored.get(key))).length === 0) return;
+      const source = recorded === undefined ? stored : { get: () => recorded };
+      tally.add(key ?? name, findingsOf(agent, key, source, applied));
+    };
+    const finish: FieldPass["finish"] = (tell) => {
+      const rest = added > 0 && added === stored.size
+        ? []
+        : Iterator.from(stored.keys()).drop(added);
+      for (const key of rest) {
+        add(key);
+        tell?.(() => `compared ${tally.entities} of ${stored.size} entities of ${name}`);
+      }
+      const isKeyed = agent.keyedBy !== undefined;
+      const isFormer = role === "former";
+      this.#counted.set(place, { agent: agentOfGroup(group), isKeyed, isFormer, rank, tally });
+    };
+    return { add, finish };
   }
 
   /** Gives the states as the agent's own code loads them. If it refuses the data, it throws for each key. */
@@ -115,7 +161,7 @@ export class FieldCheck {
 function findingsOf(
   agent: AgentDefinition,
   key: string | null,
-  stored: StoredStates,
+  stored: Pick<StoredStates, "get">,
   applied: Pick<StoredStates, "get"> | undefined,
 ): FieldFinding[] {
   let found: FieldFinding[] = [];

@@ -31,8 +31,8 @@ import { readOwner } from "../../admin/data_owner.ts";
 import { readSecret } from "../../admin/keys/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
 import { checkpointOf, countRecords, piecesOf, recordsOf } from "../../core/host/records/image.ts";
-import { type OnProgress, sometimes, type Tell } from "../../admin/progress.ts";
-import { checkIndex, checkRows, dataToCheck } from "./check_store.ts";
+import { type OnProgress, sometimes } from "../../admin/progress.ts";
+import { checkRows, dataToCheck, indexWarningOf, type RowChecks } from "./check_store.ts";
 import { UsageError } from "../shell/command.ts";
 import { fileError } from "../shell/files.ts";
 import type { RunnableGrid } from "../../admin/load.ts";
@@ -114,7 +114,8 @@ export async function checkData(
         let verdict: DataVerdict = { box, agent: entry.id, records: countRecords(image) };
         try {
           const data = dataToCheck(journal, image, definition, open);
-          verdict = { ...verdict, ...tryAgent(entry, definitions, data, tell) };
+          const pass = { tell, fields: fields.begin(entry, data) };
+          verdict = { ...verdict, ...tryAgent(entry, definitions, data, pass) };
           const written = {
             folder: journal,
             writer: manifest[entry.id],
@@ -125,7 +126,7 @@ export async function checkData(
             const own = `Cannot run this code of agent "${agentNameOf(entry)}": ${misreading}`;
             verdict = { ...verdict, fault: [own, verdict.fault].filter(Boolean).join(". ") };
           }
-          fields.add(entry, data, tell);
+          pass.fields?.finish(tell);
           verdicts.push(verdict);
         } catch (error) {
           // Prefer the error from the agent's own code, which explains better why its data cannot
@@ -162,23 +163,25 @@ function hasLedger(image: DurableImage): boolean {
 
 type Findings = Pick<DataVerdict, "fault" | "warning" | "entities">;
 
+type Pass = Pick<RowChecks, "tell" | "fields">;
+
 /** Loads the data of an agent or a replica with its code. */
 function tryAgent(
   entry: AgentEntry,
   definitions: RunnableGrid["definitions"],
   data: StoredData,
-  tell: Tell,
+  pass: Pass,
 ): Findings {
   const own = definitions.get(entry.type);
   assert(own !== undefined, "only an agent with a definition is tried");
   const agent = roleOf(entry.type) === "replica" ? definitions.get(wholeType(entry.type)) : own;
   try {
     const instance = loadOffline(entry, own, data);
-    const found = checkAgent(instance, agent ?? own, tell);
+    const found = checkAgent(instance, agent ?? own, pass);
     if (instance.fieldWithNaN !== undefined) {
       throw nanError(instance.fieldWithNaN, `${countRecords(data.image)} records`);
     }
-    const warning = checkIndex(instance, tell);
+    const warning = indexWarningOf(instance);
     return warning === undefined ? found : { ...found, warning };
   } catch (error) {
     return { fault: messageOf(error) };
@@ -186,7 +189,7 @@ function tryAgent(
 }
 
 /** Checks the data that a start does not read, such as the stored entities and pending work. */
-function checkAgent(instance: AgentInstance, agent: AgentDefinition, tell: Tell): Findings {
+function checkAgent(instance: AgentInstance, agent: AgentDefinition, pass: Pass): Findings {
   const { entry, entry: { id, type }, definition } = instance;
   const inner = definition.system?.replicaOf?.(id);
   const attrs = inner
@@ -201,7 +204,7 @@ function checkAgent(instance: AgentInstance, agent: AgentDefinition, tell: Tell)
   const check = new EntityCheck(agent, attrs);
   const stored = instance.stores[0]?.ledger;
   const answers = new AnswerCheck(agent, opened.ledger, stored);
-  checkRows(instance, opened.states, check, tell, answers);
+  checkRows(instance, opened.states, { ...pass, entities: check, answers });
   if (agent === definition && roleOf(type) !== undefined) return {};
   const pending = () =>
     stored?.queues.size

@@ -1,7 +1,7 @@
 // `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in
-// bounded memory, and writes nothing.
+// one pass and in bounded memory, and writes nothing.
 
-import { readOnlyStorage } from "../../agents/field_check.ts";
+import { type FieldPass, readOnlyStorage } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
@@ -16,14 +16,23 @@ import {
 } from "../../core/host/records/image.ts";
 import { countForStore } from "../../core/host/store/open.ts";
 import type { AgentInstance } from "../../core/host/handlers/instance.ts";
-import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { compareEntity } from "../../core/host/store/index_sweep.ts";
+import type { KeyedData } from "../../core/host/store/keyed_data.ts";
+import { MapStore } from "../../core/host/store/map_store.ts";
 import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { findNaN, nanError } from "../../core/host/records/stored_state.ts";
-import { keysIn, rowKeyOf, storeError, tables, textOfRowKey } from "../../core/store.ts";
+import {
+  batchesIn,
+  rowKeyOf,
+  type Store,
+  storeError,
+  tables,
+  textOfRowKey,
+  unlessDamaged,
+} from "../../core/store.ts";
 import type { Tell } from "../../admin/progress.ts";
-import type { SqliteReader } from "../../box/store/sqlite.ts";
+import { readingAhead } from "../../admin/offline/read_ahead.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { AnswerCheck } from "./check_answers.ts";
 import type { EntityCheck } from "./check_entities.ts";
@@ -43,20 +52,22 @@ export function dataToCheck(
   open: DisposableStack,
 ): StoredData {
   const checkpoint = checkpointOf(image);
-  const views = new Map<string, SqliteReader>();
+  const refuse = (): never => {
+    assert(false, "a check writes to no store");
+  };
+  const views = new Map<string, Store>();
   const viewOf = (name: string) =>
     views.getOrInsertComputed(name, () => {
       const view = open.adopt(viewStore(journal, name), (view) => view.close());
       view.verify();
-      return view;
+      return {
+        ...readingAhead(view),
+        name,
+        commit: refuse,
+        readIndex: (read) => view.readIndex(read),
+      };
     });
-  const refuse = (): never => {
-    assert(false, "a check writes to no store");
-  };
-  const storage = readOnlyStorage({
-    open: (name) => Object.assign(viewOf(name), { name, commit: refuse }),
-    view: refuse,
-  });
+  const storage = readOnlyStorage({ open: viewOf, view: refuse });
   // A replica needs no adjusted image: it chooses among its stores, and skips the records that they
   // already have.
   if (checkpoint === undefined || replica !== undefined) return { storage, image };
@@ -74,22 +85,11 @@ export function dataToCheck(
 
 /**
  * A warning if `index` or `search` now returns other values for stored entities, and a start would
- * not expect the change.
+ * not expect the change. Call it after {@linkcode checkRows}, which compares them.
  */
-export function checkIndex(
-  { stores: [data], entry }: AgentInstance,
-  tell: Tell,
-): string | undefined {
-  if (data?.index.from === undefined || data.index.findSkipped(1).length > 0) return undefined;
-  const { entities, index } = data;
-  let count = 0;
-  for (const key of entityKeysIn(entities)) {
-    if (!entities.isUnwritten(key)) compareEntity(data, rowKeyOf(key));
-    count++;
-    tell(() => `compared the index with ${count} of ${entities.size} entities of ${entry.id}`);
-  }
-  if (!index.hasUnforeseen) return undefined;
-  const unforeseen = index.takeUnforeseen();
+export function indexWarningOf({ stores: [data] }: AgentInstance): string | undefined {
+  if (!data?.index.hasUnforeseen) return undefined;
+  const unforeseen = data.index.takeUnforeseen();
   const fields = unforeseen.filter((field) => field !== searchField);
   const changes = [
     fields.length > 0 && `index() gives stored entities other values for ${fields.join(", ")}`,
@@ -100,31 +100,87 @@ export function checkIndex(
     "Raise version, so that lists wait for the new ones";
 }
 
+/** What is done with each entity. */
+export interface RowChecks {
+  readonly entities: EntityCheck;
+  readonly answers: AnswerCheck;
+  readonly fields?: FieldPass | undefined;
+  readonly tell: Tell;
+}
+
 /** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */
-export function checkRows(
-  { stores: [data], replicaStore, entry }: AgentInstance,
-  entities: StoredStates,
-  check: EntityCheck,
-  tell: Tell,
-  answers?: AnswerCheck,
-): void {
+export function checkRows(instance: AgentInstance, states: StoredStates, checks: RowChecks): void {
+  const { stores: [data], replicaStore, entry } = instance;
+  const { tell } = checks;
   // Report the damage here, since a replica starts despite it, to copy another replica's store.
   if (replicaStore !== undefined && data?.damage !== undefined) throw new Error(data.damage);
+  const tried = tryEntities(instance, states, checks);
+  // Only unique values that exceed their memory limit need further passes.
+  const passes = [tried];
+  checks.entities.addDuplicates(() => passes.pop() ?? readAgain(entry.id, states, tell));
+  finish(tried);
+  if (data === undefined) return;
+  // Loading the replica has not checked the entities that exist only in its log.
+  replicaStore?.requireFit();
+  const field = replicaStore && finish(findNaN(data.entities.changedStates));
+  if (field !== undefined) throw nanError(field, "its log");
+  for (const table of tables.filter((table) => table !== "entity")) {
+    let count = 0;
+    for (const rows of batchesIn(data.rows, table)) {
+      // Reading a lost row throws its error.
+      for (const [key, value] of rows) if (value === null) data.rows.get(table, key);
+      count += rows.length;
+      tell(() => `checked ${count} rows of the table ${table} of ${entry.id}`);
+    }
+  }
+}
+
+/** Gives each entity to the checks, and yields it. Throws after the last one if any has failed. */
+function* tryEntities(
+  { stores: [data], entry }: AgentInstance,
+  states: StoredStates,
+  { entities, answers, fields, tell }: RowChecks,
+): Generator<[key: string, state: unknown], void> {
   const lost = data === undefined ? [] : lossesIn(data.rows);
   const lostKeys = new Set(
     lost.flatMap(([table, key]) => table === "entity" ? textOfRowKey(key) : []),
   );
+  const indexed = data?.index.from !== undefined && data.index.findSkipped(1).length === 0
+    ? data
+    : undefined;
+  // The check of fields gets each state before `index` or `verify` can change it.
+  const load = (key: string | null) => {
+    let recorded: unknown;
+    try {
+      const state = states.get(key);
+      const json = states.jsonOf?.(key, state);
+      if (json !== undefined && key !== null && isInFile(data, key)) recorded = state;
+      return { state, json };
+    } finally {
+      if (key !== null) fields?.add(key, recorded);
+    }
+  };
   let count = 0;
   let failures = 0;
   let first = "";
-  for (const key of entities.keys()) {
+  for (const key of states.keys()) {
     count++;
-    if (key !== null && lostKeys.has(key)) continue;
-    tell(() => `tried ${count} of ${entities.size} entities of ${entry.id}`);
+    if (key !== null && lostKeys.has(key)) {
+      fields?.add(key);
+      continue;
+    }
+    tell(() => `tried ${count} of ${states.size} entities of ${entry.id}`);
     try {
-      const state = entities.get(key);
-      answers?.addState(key, state);
-      if (key !== null) check.add(key, state);
+      const { state, json } = load(key);
+      // A kept `ctx.request` is a string with quotes, so its JSON has backslashes.
+      if (json === undefined || json.includes("\\")) answers.addState(key, state);
+      if (key === null) continue;
+      if (indexed?.entities.isUnwritten(key) === false) {
+        // A damaged row of the index is no fault of its entity, and the scan of its table reports it.
+        unlessDamaged(() => compareEntity(indexed, rowKeyOf(key), state));
+      }
+      entities.add(key, state);
+      yield [key, state];
     } catch (error) {
       if (failures++ === 0) first = messageOf(error);
     }
@@ -135,27 +191,26 @@ export function checkRows(
     lost.length > 0 && `Agent ${entry.id} has lost ${listLost(lost)}`,
   ].filter(Boolean);
   if (faults.length > 0) throw new Error(faults.join(". "));
-  check.addDuplicates(function* () {
-    let compared = 0;
-    for (const key of entities.keys()) {
-      compared++;
-      tell(() => `compared the unique fields of ${compared} of ${count} entities of ${entry.id}`);
-      if (key !== null) yield [key, entities.get(key)];
-    }
-  });
-  if (data === undefined) return;
-  const { rows, store } = data;
-  // Loading the replica has not checked the entities that exist only in its log.
-  replicaStore?.requireFit();
-  const field = replicaStore && finish(findNaN(data.entities.changedStates));
-  if (field !== undefined) throw nanError(field, "its log");
-  if (count !== entities.size) {
-    throw storeError(store.name, `it has ${count} entities, expected ${entities.size}`);
+  if (data !== undefined && count !== states.size) {
+    throw storeError(data.store.name, `it has ${count} entities, expected ${states.size}`);
   }
-  for (const table of tables.filter((table) => table !== "entity")) {
-    for (const key of keysIn(rows, table)) {
-      rows.get(table, key);
-      tell(() => `checking the table ${table} of ${entry.id}`);
-    }
+}
+
+/** False for a row that the present code has written while it loaded the journal. */
+function isInFile(data: KeyedData | undefined, key: string): boolean {
+  if (data === undefined || data.store instanceof MapStore) return false;
+  return !data.rows.isChanged("entity", rowKeyOf(key));
+}
+
+function* readAgain(
+  agent: string,
+  states: StoredStates,
+  tell: Tell,
+): Generator<[key: string, state: unknown], void> {
+  let count = 0;
+  for (const key of states.keys()) {
+    count++;
+    tell(() => `compared the unique fields of ${count} of ${states.size} entities of ${agent}`);
+    if (key !== null) yield [key, states.get(key)];
   }
 }

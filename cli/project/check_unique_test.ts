@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { accountOf, Accounts } from "../../tests/rigs/stored.ts";
+import { AnswerCheck } from "./check_answers.ts";
 import { EntityCheck } from "./check_entities.ts";
 import { checkRows } from "./check_store.ts";
 import { findDuplicates } from "./check_unique.ts";
@@ -33,7 +34,11 @@ Deno.test("check --data names the duplicates that an upgrade makes", () => {
   agent.restart(accountOf({ ...parts, version: 2, upgrade }));
   const check = new EntityCheck(agent.definition, {});
   const instance = agent.host.instanceOf("agent");
-  checkRows(instance, openStates(instance, agent.definition).states, check, () => {});
+  checkRows(instance, openStates(instance, agent.definition).states, {
+    entities: check,
+    answers: new AnswerCheck(agent.definition),
+    tell() {},
+  });
   const { fault, entities } = check.verdictFor("agent");
   const problem = 'notes "x" must be unique, but 2 entities have it';
   assertMatch(fault, /has 1 duplicate value in/);

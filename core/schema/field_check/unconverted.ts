@@ -15,9 +15,9 @@ const versionField = "ovid.writtenBy";
 const versionOf = (agent: AgentDefinition, loaded: Fields): number =>
   Number(loaded[versionField] ?? agent.version);
 
-/** A copy of a state that `unconverted(agent)` has loaded, without the fields that Ovid keeps in it. */
+/** A shallow copy of a state that `unconverted(agent)` has loaded, without the fields that Ovid keeps in it. */
 export function storedStateOf(agent: AgentDefinition, loaded: Fields): StoredState {
-  const state = copyData(filterFields(loaded, (name) => !name.startsWith("ovid.")));
+  const state = filterFields(loaded, (name) => !name.startsWith("ovid."));
   return { state, version: versionOf(agent, loaded) };
 }
 
@@ -80,7 +80,8 @@ function applyToStoredFields(
 function upgradeInPlace(agent: AgentDefinition, loaded: Fields): void {
   const { state, version } = storedStateOf(agent, loaded);
   try {
-    const upgraded = agent.derived?.updates?.ownUpgrade?.(state as Data, version) ?? state;
+    const upgraded = agent.derived?.updates?.ownUpgrade?.(copyData(state) as Data, version) ??
+      state;
     for (const name in loaded) delete loaded[name];
     Object.assign(loaded, upgraded);
   } catch {
