@@ -11,6 +11,7 @@ import { freeBytesOf } from "../journal/reserve.ts";
 import { inTurns } from "../turns.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
 import { type Pages, pagesOf } from "./pages.ts";
+import { rowIdParts } from "./row_ids.ts";
 import { copySound, judgeRows, settleRest } from "./salvage_table.ts";
 import { type Database, loadModules } from "./database.ts";
 import { listParts } from "./lists/update.ts";
@@ -45,6 +46,7 @@ interface Salvaged {
  */
 const threadParts = {
   ...listParts,
+  ...rowIdParts,
   loadModules,
   openToWrite,
   pagesOf,
@@ -52,6 +54,7 @@ const threadParts = {
   judgeRows,
   settleRest,
   copyTables,
+  guessRoots,
   tables,
   lostChecksum,
   lostPrefix,
@@ -59,23 +62,48 @@ const threadParts = {
 
 type Parts = typeof threadParts & SalvageRequest;
 
+/** Adds the root pages that the schema has lost. They are those of a new file, such as `draft`. */
+function guessRoots(
+  parts: Parts,
+  pages: Pages,
+  draft: Database,
+  roots: Map<unknown, number>,
+): void {
+  const lost = parts.tables.filter((table) => !roots.has(table));
+  for (const [name, root] of parts.queryOf(draft, "select name, rootpage from sqlite_schema")()) {
+    if (!roots.has(name)) roots.set(name, Number(root));
+  }
+  const firstOf = (root = 0) => pages.readTree(root).next().value;
+  // If a table has got row ids (row_ids.ts), its index has taken over its root page, and its new
+  // root is among the first pages.
+  for (const table of lost.filter((table) => firstOf(roots.get(table))?.length === 2)) {
+    const known = new Set(roots.values());
+    const root = Array.from({ length: 64 }, (_, at) => at + 2).find((page) => {
+      const [key, checksum, value] = firstOf(page) ?? [];
+      return !known.has(page) && typeof value === "string" &&
+        pages.readTree(roots.get(`${table}_checksums`) ?? 0)
+          .some((row) => row?.[0] === key && row?.[1] === checksum);
+    });
+    roots.set(`sqlite_autoindex_${table}_1`, roots.get(table) ?? 0).set(table, root ?? 0);
+  }
+}
+
 function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
   const { checksumOf } = parts.loadModules();
   const schema = [...pages.readTree(1)];
-  const roots = new Map(schema.map((row) => [row?.[1], Number(row?.[3])]));
-  // If the schema is lost, assume a new file's root pages. The guess holds only if all rows then
-  // agree.
+  const roots = new Map<unknown, number>(schema.map((row) => [row?.[1], Number(row?.[3])]));
+  // A guess holds only if all rows then agree.
   const isGuess = schema.includes(null) || parts.tables.some((table) => !roots.has(table));
-  const layout = draft.prepare("select name, rootpage from sqlite_schema").all();
-  for (const { name, rootpage } of layout as { name: string; rootpage: number }[]) {
-    if (isGuess && !roots.has(name)) roots.set(name, rootpage);
-  }
+  if (isGuess) parts.guessRoots(parts, pages, draft, roots);
   const tree = (name: string) => pages.readTree(roots.get(name) ?? 0);
   const isChecked = !tree("checked").next().done;
   const emptied: Table[] = [];
   for (const table of parts.tables) {
+    const hasRowIds = roots.has(`sqlite_autoindex_${table}_1`);
+    if (hasRowIds && !parts.hasRowIds(draft, table)) parts.addRowIds(draft, table);
     const source = {
       table,
+      hasRowIds,
       rows: tree(table),
       checksums: isChecked ? tree(`${table}_checksums`) : [null],
       keys: tree(`sqlite_autoindex_${table}_1`),

@@ -21,7 +21,9 @@ interface TableSource extends Evidence {
   readonly table: Table;
   readonly rows: Iterable<RecoveredRow>;
   readonly checksums: Iterable<RecoveredRow>;
-  /** SQLite's own index of the keys, which only `entity` has. */
+  /** With row ids, `rows` are not in the order of their keys. */
+  readonly hasRowIds: boolean;
+  /** SQLite's own index of the keys, which only a table with row ids has. */
   readonly keys: Iterable<RecoveredRow>;
 }
 
@@ -69,7 +71,7 @@ export function copySound(draft: Database, source: TableSource): ChecksumCompari
     return gaps;
   };
   const insert = draft.prepare(`insert or ignore into ${table} values (?, ?, ?)`);
-  const rows = gapsIn(source.rows, table !== "entity", (key, checksum, value) => {
+  const rows = gapsIn(source.rows, !source.hasRowIds, (key, checksum, value) => {
     const isSound = typeof value === "string" &&
       checksum === (value === "" && checksum === lostChecksum ? checksum : checksumOf(key, value));
     if (isSound) insert.run(key, checksum, value);

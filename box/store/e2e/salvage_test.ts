@@ -81,6 +81,24 @@ for (
   });
 }
 
+for (const tree of ["sqlite_schema", "work", "work_checksums", "sqlite_autoindex_work_1"]) {
+  Deno.test(`a salvage keeps tables of both layouts without the root page of ${tree}`, async () => {
+    const rows = ["answer", "work", "indexed"].flatMap((table) =>
+      keys.map((key): RowChange => [table, key, key.repeat(table === "answer" ? 1 : 300)])
+    );
+    await using rig = filled(...rows);
+    // With row ids, this row is stored after those with higher keys.
+    rows.push(["work", "a", "last"]);
+    rig.store.commit(rows.slice(-1));
+    rig.store.release();
+    rig.zeroRoot(tree);
+    assertEquals(await rig.salvage(), []);
+    for (const [table, key, value] of rows) assertEquals(rig.store.get(table, key), value);
+    const indexes = "select count(*) from sqlite_schema where name like 'sqlite_autoindex_%'";
+    assertEquals(rig.run(`${indexes} and tbl_name in ('work', 'indexed')`), 2);
+  });
+}
+
 Deno.test("a salvage loses nothing by one wrong copy of a key or a checksum", async () => {
   await using rig = filled();
   rig.run("update entity set key = 'j5' where key = 'k5'");
