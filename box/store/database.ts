@@ -24,7 +24,10 @@ export type RunQuery = (sql: string, ...values: unknown[]) => unknown[][];
 export interface SqliteModules {
   /** The checksum of a row. */
   readonly checksumOf: (key: string, value: string) => number;
-  readonly DatabaseSync: new (path: string, options?: { readOnly: boolean }) => Database;
+  readonly DatabaseSync: new (
+    path: string,
+    options?: { readOnly?: boolean; defensive?: boolean },
+  ) => Database;
   crc32(data: string | Uint8Array, before?: number): number;
 }
 

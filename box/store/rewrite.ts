@@ -4,17 +4,22 @@
 //   copy slices, and again the rows that change -> pause the flushes -> close both files -> rename -> open
 //
 // A thread reads the store through its own connection, so flushes continue meanwhile. Rows keep
-// their stored checksums, since recomputing them would hide damage.
+// their stored checksums, since recomputing them would hide damage. The tables of the index are
+// derived anew, so they have neither the damage nor the deleted tokens of the old ones. That also
+// completes the migration of an index. SQLite's `attach` and `vacuum` would copy faster, but Deno
+// allows them only to a program with all permissions.
 
 import { type RowChange, type Table, tables } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import { exists } from "../if_there.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
 import { isFileFault, readError } from "./errors.ts";
-import { type ChecksummedRow, scannerOf } from "./scrub.ts";
-import { type Database, loadModules } from "./database.ts";
+import { rowIdParts } from "./row_ids.ts";
+import { scannerOf } from "./scrub.ts";
+import { type ChecksummedRow, type Database, loadModules } from "./database.ts";
+import { isOldIndexRow } from "./legacy/format7_index.ts";
 import { listParts } from "./lists/update.ts";
-import { openToWrite, restartLog } from "./sqlite.ts";
+import { openToWrite } from "./sqlite.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert } from "../../core/error.ts";
 import { systemHas } from "../system.ts";
@@ -36,10 +41,15 @@ export interface DraftProgress {
   isComplete: boolean;
 }
 
+interface RewriteProgress extends Readonly<DraftProgress> {
+  /** Whether the draft is complete, and a reader of the old file delays the swap. */
+  readonly waitsForReader: boolean;
+}
+
 export interface RewriteOptions {
   readonly signal?: AbortSignal;
   /** Called after each slice, and while a reader delays the swap. Throwing cancels the rewrite. */
-  readonly onProgress?: (progress: Readonly<DraftProgress>) => void | Promise<void>;
+  readonly onProgress?: (progress: RewriteProgress) => void | Promise<void>;
 }
 
 /** What a rewrite needs of a store that is in use. */
@@ -63,7 +73,15 @@ const retries = { ms: 250, countMax: 40 };
 /** How much of the old file is freed at once. Freeing all of it would delay the journal's syncs. */
 const freedBytes = 16 * 1024 * 1024;
 
-const threadParts = { ...listParts, loadModules, openToWrite, restartLog, scannerOf, tables };
+const threadParts = {
+  ...listParts,
+  ...rowIdParts,
+  isOldIndexRow,
+  loadModules,
+  openToWrite,
+  scannerOf,
+  tables,
+};
 
 /**
  * Sent to the thread as source code. The store must have its checksum tables, and the draft's file
@@ -73,73 +91,119 @@ function serve(
   { tables, ...parts }: typeof threadParts & { readonly path: string; readonly draft: string },
 ): ThreadHandlers<DraftRequest, DraftProgress> {
   const modules = parts.loadModules();
+  const all = { ...parts, ...modules };
   const progress: DraftProgress = { rows: 0, total: 0, damaged: 0, isComplete: false };
   /** The next row to copy, by table index and key. All earlier rows have been copied. */
   let next = { table: 0, key: "" };
   let store: Database | undefined;
   let draft: Database | undefined;
-  /** Updates the draft's index for rows that are about to be copied. It leaves out damaged ones. */
-  function index(to: Database, table: Table, rows: readonly (ChecksummedRow | [string])[]): void {
+  const isSound = ([key, checksum, value]: ChecksummedRow): boolean =>
+    typeof value === "string" && modules.checksumOf(key, value) === checksum;
+  /** Updates the draft's index for rows that are about to be copied or deleted. */
+  function index(
+    to: Database,
+    table: Table,
+    rows: readonly ChecksummedRow[],
+    gone: string[],
+  ): void {
     if (table !== "meta" && table !== "indexed") return;
-    const changes = rows.map(([key, checksum, value]): RowChange => {
-      const isSound = typeof value === "string" && modules.checksumOf(key, value) === checksum;
-      return [table, key, isSound ? value : null];
-    });
-    parts.updateListTables({ ...parts, ...modules }, to, changes, () => {});
+    const changes = gone.map((key): RowChange => [table, key, null]);
+    for (const row of rows) changes.push([table, row[0], row[2]]);
+    parts.updateListTables(all, to, changes, () => {});
+  }
+  /** The rows without those of an index of format 7, if the draft's own index replaces that. */
+  function neededOf(to: Database, table: Table, rows: ChecksummedRow[]): ChecksummedRow[] {
+    const isReplaced = table === "indexed" && parts.hasListTables(to) &&
+      to.prepare("select 1 from list_build").get() === undefined;
+    return isReplaced ? rows.filter(([key]) => !parts.isOldIndexRow([table, key, null])) : rows;
+  }
+  function insert(to: Database, table: Table, rows: readonly ChecksummedRow[]): void {
+    const values: unknown[] = [];
+    for (const row of rows) values.push(row[0], row[1], row[2]);
+    parts.fitTable(parts, to, table, values, false);
+    const insertion = (rows: string) => `insert or fail into ${table} values ${rows}`;
+    parts.runInBatches(to, () => {}, values, 3, insertion);
+  }
+  function insertChecksums(to: Database, table: Table, condition: string, value: string): void {
+    to.prepare(`insert or fail into ${table}_checksums
+      select key, checksum from ${table} where ${condition}`).run(value);
+  }
+  /** Throws unless `rows` are the first `limit` entries of a checksum table from `next` on. */
+  function requireListed(
+    from: Database,
+    table: Table,
+    rows: ChecksummedRow[],
+    limit: number,
+  ): void {
+    const [keys, checksums] = parts.queryOf(
+      from,
+      `select ifnull(group_concat(key, char(10)), ''), json_group_array(checksum)
+        from (select key, checksum from ${table}_checksums where key >= ? order by key limit ? + 0)`,
+    )(next.key, limit)[0] ?? [];
+    const isListed = keys === rows.map((row) => row[0]).join("\n") &&
+      checksums === JSON.stringify(rows.map((row) => row[1]));
+    if (isListed) return;
+    // Reading each row alone names the first wrong one.
+    parts.scannerOf(from, table)(next.key, limit).forEach(() => {});
+    throw new Error(`the table ${table} disagrees with its checksum table`, { cause: "damage" });
   }
   /** Copies about a megabyte of rows. */
   function copySlice(from: Database, to: Database, table: Table): void {
-    const insert = to.prepare(`insert into ${table} values (?, ?, ?)`);
-    const first = next.key;
-    const rows: ChecksummedRow[] = [];
-    let length = 0;
-    for (const row of parts.scannerOf(from, table)(first, 4096)) {
-      const [key, checksum, value] = row;
-      rows.push(row);
-      if (modules.checksumOf(key, String(value)) !== checksum) progress.damaged++;
-      progress.rows++;
-      next.key = `${key}\x01`;
-      length += key.length + String(value).length;
-      if (length > 1e6) break;
-    }
-    index(to, table, rows);
-    for (const row of rows) insert.run(...row);
-    to.prepare(`insert into ${table}_checksums select key, checksum from ${table} where key >= ?`)
-      .run(first);
-    if (next.key === first) next = { table: next.table + 1, key: "" };
+    const most = { rows: 16_384, length: 1_000_000 };
+    const { rows, next: key } = parts.readBatch(from, table, { from: next.key }, most);
+    requireListed(from, table, rows, rows.length + Number(key === undefined));
+    const needed = neededOf(to, table, rows);
+    const sound = needed.filter(isSound);
+    index(to, table, sound, []);
+    insert(to, table, needed);
+    insertChecksums(to, table, "key >= ?", next.key);
+    progress.rows += rows.length;
+    progress.damaged += needed.length - sound.length;
+    next = key === undefined ? { table: next.table + 1, key: "" } : { table: next.table, key };
     progress.isComplete = next.table >= tables.length;
   }
   function copyAgain(from: Database, to: Database, table: Table, keys: readonly string[]): void {
     const scan = parts.scannerOf(from, table);
-    const insertRow = to.prepare(`insert into ${table} values (?, ?, ?)`);
-    const insertChecksum = to.prepare(`insert into ${table}_checksums values (?, ?)`);
-    const deletions = [table, `${table}_checksums`]
-      .map((name) => to.prepare(`delete from ${name} where key = ?`));
     const copied = new Set(keys.filter((key) => table !== tables[next.table] || key < next.key));
-    const rows = Array.from(copied, (key): ChecksummedRow | [string] => {
-      const [row] = scan(key, 1);
-      return row?.[0] === key ? row : [key];
-    });
-    index(to, table, rows);
-    for (const row of rows) {
-      for (const deletion of deletions) deletion.run(row[0]);
-      if (row.length === 1) continue;
-      insertRow.run(...row);
-      insertChecksum.run(row[0], row[1]);
+    const found = [...copied].flatMap((key) => [...scan(key, 1)].filter((row) => row[0] === key));
+    const rows = neededOf(to, table, found);
+    index(to, table, rows.filter(isSound), [...copied]);
+    for (const name of [table, `${table}_checksums`]) {
+      const deletion = (keys: string) => `delete from ${name} where key in (${keys})`;
+      parts.runInBatches(to, () => {}, [...copied], 1, deletion);
+    }
+    insert(to, table, rows);
+    const listed = JSON.stringify(rows.map(([key]) => key));
+    insertChecksums(to, table, "key in (select value from json_each(?))", listed);
+  }
+  /** The draft needs no journal, since it is deleted after any error or crash. */
+  function openDraft(): Database {
+    parts.openToWrite(modules, parts.draft, tables).close();
+    // A defensive connection ignores `journal_mode = off`.
+    draft = new modules.DatabaseSync(parts.draft, { defensive: false });
+    draft.exec(`pragma fullfsync = on; pragma journal_mode = off; pragma synchronous = full;
+      pragma cache_size = -16000`);
+    return draft;
+  }
+  function close(): void {
+    const [from, to] = [store, draft];
+    store = draft = undefined;
+    try {
+      from?.close();
+      to?.exec("pragma journal_mode = wal");
+    } finally {
+      to?.close();
     }
   }
   function answer(request: DraftRequest): DraftProgress {
     if (request.kind === "close") {
-      store?.close();
-      draft?.close();
-      store = draft = undefined;
+      close();
       return progress;
     }
     store ??= new modules.DatabaseSync(parts.path, { readOnly: true });
-    draft ??= parts.openToWrite(modules, parts.draft, tables);
+    draft ??= openDraft();
     store.exec("pragma busy_timeout = 5000; begin");
-    // Rows come in the order of their keys, so a small cache is enough.
-    draft.exec("pragma cache_size = -2000; begin");
+    draft.exec("begin");
     const counts = tables.map((table) => `(select count(*) from ${table}_checksums)`).join("+");
     progress.total ||= (store.prepare(`select ${counts} as total`).get() as DraftProgress).total;
     const current = tables[next.table];
@@ -151,7 +215,6 @@ function serve(
     } else if (current !== undefined) copySlice(store, draft, current);
     store.exec("commit");
     draft.exec("commit");
-    parts.restartLog(draft);
     return progress;
   }
   return { answer };
@@ -165,11 +228,14 @@ export async function rewrite(
 ): Promise<DraftProgress> {
   const { path } = store;
   assert(store.observer === undefined, "a store has one rewrite at a time");
+  signal?.throwIfAborted();
   removeDraft(path);
   const thread = new Thread(serve, { ...threadParts, path, draft: draftOf(path) });
   /** The first error of any request. The draft may lack a change since then. */
   let failure: Error | undefined;
   let unanswered = 0;
+  /** Whether another process had the file open at the last attempt to replace it. */
+  let isOpenElsewhere = false;
   const ask = async (request: DraftRequest): Promise<DraftProgress> => {
     unanswered++;
     thread.post(request);
@@ -193,6 +259,7 @@ export async function rewrite(
     // A restarting agent writes from the main thread, even while flushes are paused.
     if (unanswered > 0 || failure !== undefined || isViewed()) return undefined;
     const old = store.whileClosed(() => replaceFileOf(path));
+    isOpenElsewhere = old === undefined;
     if (old !== undefined) store.observer = undefined;
     return old;
   };
@@ -200,7 +267,8 @@ export async function rewrite(
   try {
     for (let attempts = 0; attempts < retries.countMax;) {
       const progress = await ask({ kind: "slice" });
-      await onProgress?.(progress);
+      const waitsForReader = progress.isComplete && (isOpenElsewhere || isViewed());
+      await onProgress?.({ ...progress, waitsForReader });
       if (!progress.isComplete) continue;
       if (!isViewed()) {
         using old = await withoutWriter(swap);

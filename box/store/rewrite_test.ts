@@ -83,6 +83,22 @@ slow.test("rewrite() waits for a view and for another connection", async () => {
   assert(!rig.hasSecret());
 });
 
+slow.test("rewrite() says that it waits for a reader only if there is one", async () => {
+  await using rig = await filled();
+  const { stores, store } = rig;
+  for (const reader of [undefined, () => stores.view(store.name), rig.connect]) {
+    const opened = reader?.();
+    opened?.exec?.("select 1 from meta");
+    let waits = 0;
+    await stores.rewrite(store.name, {
+      onProgress({ waitsForReader }) {
+        if (waitsForReader && waits++ === 0) opened?.close();
+      },
+    });
+    assertEquals(waits, reader ? 1 : 0);
+  }
+});
+
 slow.test("rewrite() never makes damage look sound", async () => {
   await using rig = await filled();
   const { stores, store } = rig;

@@ -4,7 +4,7 @@
 //
 // These functions are sent to threads as source code, so they must be self-contained.
 
-import type { Database } from "./database.ts";
+import type { ChecksummedRow, Database } from "./database.ts";
 import type { ListScrubParts } from "./lists/scrub.ts";
 
 /** Where a scrub resumes: the remaining tables, and the next key in the first of them. */
@@ -12,8 +12,6 @@ export interface ScrubCursor {
   readonly tables: readonly string[];
   readonly from: string;
 }
-
-export type ChecksummedRow = [key: string, checksum: number, value: string];
 
 /** Returns a scan of a table, which throws at the first row that its checksum table does not confirm. No value is checked. */
 export function scannerOf(database: Database, table: string, hasChecksumTable = true) {

@@ -26,8 +26,8 @@ export interface CompactionJob extends OperatedBox {
 
 const pollMs = 50;
 
-/** About what one slice of a rewrite adds to the new file and to its log. */
-const sliceBytesMax = 3_000_000;
+/** About what one slice of a rewrite adds to the new file, with what it derives for the index. */
+const sliceBytesMax = 6_000_000;
 
 /** How long agents may wait without progress. A replica keeps its log for a silent reader for 10 s. */
 const stallMsMax = 15_000;
@@ -154,8 +154,8 @@ async function rewriteStore(
   await requireFreeSpace(job, folder, name);
   const { damaged = 0 } = await stores.folder?.rewrite(name, {
     signal: job.signal,
-    async onProgress({ rows, total, isComplete }) {
-      job.progress = isComplete
+    async onProgress({ rows, total, isComplete, waitsForReader }) {
+      job.progress = waitsForReader
         ? `waiting for a backup or another reader of ${name}`
         : `rewriting ${name}: ${rows} of ${Math.max(rows, total)} rows`;
       if (!isComplete) await requireFreeSpace(job, folder, name);

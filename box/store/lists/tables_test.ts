@@ -244,6 +244,21 @@ Deno.test("a rewrite during a migration leaves no old row of a deleted entity", 
   assert(!Deno.readTextFileSync(rig.store.path).includes("secret"));
 });
 
+slow.test("a rewrite completes a migration, and reports its progress meanwhile", async () => {
+  await using rig = rigOf(1);
+  const { store, model } = rig;
+  await rig.change(9000, 9000);
+  await rig.write([["indexed", 'value ["at","x"] k1', ""], ["indexed", 'order ["at"] 5x k1', ""]]);
+  await rig.write([rig.metaOf(indexedStoreVersion)]);
+  const migrating = new Set();
+  await rig.stores.rewrite(store.name, {
+    onProgress: () => void migrating.add(store.reader.isMigrating),
+  });
+  assertEquals([[...migrating], store.reader.isMigrating], [[true], false]);
+  assertEquals(contentsOf(store), contentsOf(model));
+  await rig.scrub();
+});
+
 Deno.test("a slice of a migration has few entities if they are large", async () => {
   await using rig = rigOf(1);
   const fields = formatFields({ sortable: [], fields: {}, hasWords: true });

@@ -120,15 +120,11 @@ function updateListTables(
     parts.createListTables(database);
   }
   const textsOf = (prefix: string): Texts => {
-    const rows = new Map<string, string | null>();
-    for (const [table, key, value] of changes) {
-      if (table === "indexed" && key.startsWith(prefix)) rows.set(key, value);
-    }
-    // In key order, each page is read and written once.
+    const own = changes.filter((change) => change[0] === "indexed" && change[1].startsWith(prefix));
+    // In key order, each page is read and written once. The sort is stable, so the last change wins.
+    own.sort((a, b) => a[1] < b[1] ? -1 : a[1] > b[1] ? 1 : 0);
     const texts = new Map<string, string | null>();
-    for (const key of [...rows.keys()].sort()) {
-      texts.set(key.slice(prefix.length), rows.get(key) ?? null);
-    }
+    for (const [, key, value] of own) texts.set(key.slice(prefix.length), value);
     return texts;
   };
   parts.updateEntities(parts, database, textsOf(parts.fieldsPrefix), rest);
@@ -345,20 +341,25 @@ function writeValueRows(
   for (const [{ id }, { gained, lost }] of fields) {
     const deleted: unknown[] = [];
     const inserted: unknown[] = [];
-    const all = [...gained.keys()];
-    for (const value of lost.keys()) if (!gained.has(value)) all.push(value);
-    for (const value of all.sort()) {
-      const gainers = gained.get(value) ?? [];
-      const losers = lost.get(value) ?? [];
-      for (const key of gainers) inserted.push(id, value, key);
-      for (const key of losers) deleted.push(id, value, key);
-      const count = gainers.length - losers.length;
+    // In their order, each page is read and written once.
+    for (const value of [...lost.keys()].sort()) {
+      const keys = lost.get(value) ?? [];
+      for (const key of keys) deleted.push(id, value, key);
+      if (!gained.has(value)) tallies.push([id, value, -keys.length, keys.length]);
+    }
+    for (const value of [...gained.keys()].sort()) {
+      const keys = gained.get(value) ?? [];
+      for (const key of keys) inserted.push(value, key);
+      const count = keys.length - (lost.get(value)?.length ?? 0);
       tallies.push([id, value, count, -count]);
     }
     const deletion = (rows: string) =>
       `delete from list_value where (field, value, key) in (select * from (values ${rows}))`;
     run(deleted, 3, deletion);
-    run(inserted, 3, (rows) => `insert or fail into list_value values ${rows}`);
+    // A literal costs less than a parameter.
+    const insertion = (rows: string) =>
+      `insert or fail into list_value values ${rows.replaceAll("(", `(${id}, `)}`;
+    run(inserted, 2, insertion);
   }
   return tallies;
 }
