@@ -8,7 +8,7 @@ import { isStoreError, sortable } from "../../store.ts";
 import type { RecordingContext } from "./context.ts";
 import type { DedupSession } from "../records/answer_table.ts";
 import { expireAnswers, requestLimits } from "../requests/retention.ts";
-import { givenUpQueue } from "../rows/queues.ts";
+import { freshAlarmQueue, parseQueue } from "../rows/queues.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { type AgentData, baseOf } from "../store/overlay.ts";
 import { eraseGivenUp } from "../work/erasure.ts";
@@ -24,8 +24,12 @@ export function compactAgent(state: object, context: RecordingContext, pass: Com
     if (pass.phase === "expire" && data !== undefined) {
       const keepsFailures = eraseGivenUp(context, pass);
       reportLedger(self, data, pass);
-      // An erased failure stays in its queue, without key and input.
-      if (keepsFailures || data.ledger.queues.keys().some((queue) => queue !== givenUpQueue)) {
+      // An erased failure stays in its queue, without key and input. Even an ended run has an
+      // alarm, but that holds nothing beyond the run's own `keptData`.
+      const isPending = (queue: string) =>
+        parseQueue(queue).kind !== undefined &&
+        (queue !== freshAlarmQueue || definition.derived?.keptData === undefined);
+      if (keepsFailures || data.ledger.queues.keys().some(isPending)) {
         pass.keeps(`${self} has pending work, which keeps its keys and inputs until it ends`);
       }
     }

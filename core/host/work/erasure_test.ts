@@ -1,6 +1,7 @@
 import { assertEquals, assertMatch, assertNotMatch, assertObjectMatch } from "@std/assert";
 import { z } from "zod";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { defineWorkflow } from "../../workflow/define.ts";
 
 const activity = { input: z.string(), output: z.null() };
 const definition = accountOf({
@@ -95,4 +96,24 @@ Deno.test("two compactions at once erase and count many failed activities in sev
   assertEquals(countOf(4, "erased") + countOf(5, "erased"), 300);
   assertEquals([countOf(4, "notAbandoned"), countOf(5, "notAbandoned")], [300, 300]);
   assertEquals(agent.status["ovid.pending"].givenUp, 300);
+});
+
+Deno.test("a compaction lists an ended run as kept, and not as pending work", () => {
+  const agent = new Accounts(defineWorkflow({
+    type: "flow",
+    input: z.string(),
+    output: z.null(),
+    activities: { call: activity },
+    run: (flow, input) => flow.run("call", input),
+  }));
+  const kept = () => [...agent.pass("expire").kept.keys()].join("\n");
+  agent.request("ann", 1, { type: "start", key: "a", input: "secret" });
+  agent.advance(1);
+  assertMatch(kept(), /has pending work/);
+  const [{ id, run }] = agent.started();
+  agent.end({ type: "done", id, run, value: null });
+  agent.advance(1);
+  assertEquals([...agent.data.ledger.queues.keys()], ["alarm set"]);
+  assertMatch(kept(), /keeps the input and results of each run/);
+  assertNotMatch(kept(), /pending work/);
 });
