@@ -186,7 +186,8 @@ function serve(
     return draft;
   }
   function close(): void {
-    const [from, to] = [store, draft];
+    const from = store;
+    const to = draft;
     store = draft = undefined;
     try {
       from?.close();

@@ -51,7 +51,8 @@ function fitTable(
   const encoder = new TextEncoder();
   let longLength = 0;
   for (let at = 0; at < rows.length; at += 3) {
-    const [key, value] = [String(rows[at]), String(rows[at + 2])];
+    const key = String(rows[at]);
+    const value = String(rows[at + 2]);
     const length = key.length + value.length;
     if (3 * length <= room.length) continue;
     if (length > room.length || encoder.encodeInto(key + value, room).read < length) {

@@ -319,7 +319,8 @@ function writeEntityRows(
     if (sortKeys.length > 0) byName.set(`c${id}`, sortKeys);
     if (summands.length > 0) byName.set(`n${id}`, summands);
   }
-  const [names, columns] = [[...byName.keys()], [...byName.values()]];
+  const names = [...byName.keys()];
+  const columns = [...byName.values()];
   const values: unknown[] = [];
   for (let at = 0; at < written.length; at++) {
     for (const column of columns) values.push(column[at] ?? null);
