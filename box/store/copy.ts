@@ -26,6 +26,7 @@ import { writeError } from "./errors.ts";
 import { deleteOldIndexRows, isOldIndexRow } from "./legacy/format7_index.ts";
 import { createListTables, hasListTables, listLayout } from "./lists/tables.ts";
 import { listParts } from "./lists/update.ts";
+import { rowIdParts } from "./row_ids.ts";
 import { loadCommitParts, openToWrite } from "./sqlite.ts";
 
 /** How many characters of rows are inserted at once. */
@@ -150,6 +151,7 @@ export class StoreCopy implements Disposable {
       const upsert = (rows: string) =>
         `insert or fail into ${table} values ${rows}
         on conflict (key) do update set checksum = excluded.checksum, value = excluded.value`;
+      rowIdParts.fitTable(rowIdParts, database, table, rows, false);
       runInBatches(database, () => {}, rows, 3, upsert);
     }
     this.#waiting.clear();

@@ -3,6 +3,7 @@ import { agentId } from "../../core/id.ts";
 import { type RowChange, rowsIn, tables } from "../../core/store.ts";
 import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { slow } from "../../tests/rigs/slow.ts";
+import { StoreCopy } from "./copy.ts";
 import { loadModules } from "./database.ts";
 import { StoreFolder } from "./folder.ts";
 
@@ -11,10 +12,11 @@ function rigOf() {
   const stores = new StoreFolder(workspace.path);
   const store = stores.open(stores.create(agentId("a")).name);
   return {
+    folder: workspace.path,
     stores,
     store,
-    withRowIds: () =>
-      store.reader.unchecked("select name from pragma_table_list where not wr").flat()
+    withRowIds: ({ reader } = store) =>
+      reader.unchecked("select name from pragma_table_list where not wr").flat()
         .filter((name) => tables.includes(name)).sort(),
     [Symbol.asyncDispose]: () => stores.close().finally(() => workspace[Symbol.dispose]()),
   };
@@ -55,4 +57,12 @@ slow.test("a large table gets row ids in a rewrite, and loses them with its long
   store.commit([["answer", "k5", null]]);
   await stores.rewrite(store.name);
   assertEquals(rig.withRowIds(), ["entity"]);
+});
+
+Deno.test("a copy has row ids in the tables with long rows", async () => {
+  await using rig = rigOf();
+  using copy = new StoreCopy(rig.folder, "store-copy.sqlite");
+  copy.apply([["answer", "a", "short"], ["work", "a", "long".repeat(250)]]);
+  copy.finish();
+  assertEquals(rig.withRowIds(rig.stores.open("store-copy.sqlite")), ["entity", "work"]);
 });
