@@ -20,6 +20,11 @@ export class MutationWatch {
   #length = 0;
   #sizes: (readonly [collection: object, size: number])[] | undefined;
 
+  /** Grows with each object that is added. */
+  get size(): number {
+    return this.#length;
+  }
+
   /** Watches only how many items an object has, if it is a collection. */
   addSize(object: object): void {
     (this.#sizes ??= []).push([object, sizeOf(object)]);
@@ -27,7 +32,12 @@ export class MutationWatch {
 
   /** Watches an object, but not the objects in it. */
   add(object: object): void {
-    this.addDeep(object, Infinity, () => true);
+    if (this.#length > 0 || !Array.isArray(object) || object.length <= namedLengthMax) {
+      return void this.#list(object, Infinity, []);
+    }
+    // Each update of a long array comes here, and `concat` is many times faster than a loop.
+    this.#slots = ([object, object.length + 3] as unknown[]).concat(object, 0);
+    this.#length = this.#slots.length;
   }
 
   /**

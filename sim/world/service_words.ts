@@ -86,7 +86,9 @@ export function describeRecord(text: string): string {
   if (isArriving(text)) return "(its data begin to arrive)";
   if (isEntityRow(text)) return `(entity ${JSON.stringify(parseEntityRow(text)[0])} arrives)`;
   if (text === arrivedRecord) return "(its data have arrived)";
-  if (!isLedgerRecord(text)) return text.replace('[{"ovid.update":', '[{"update":');
+  if (!isLedgerRecord(text)) {
+    return text.replace(/\[\{"ovid\.update":\{("\$object":null,)?/, '[{"update":{');
+  }
   const record = parseLedgerRecord(text);
   switch (record[0]) {
     case "served":

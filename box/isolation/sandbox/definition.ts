@@ -46,7 +46,8 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
   const { messages, activities, calls, indexed, stops, judged: _judged, made: _made, ...rest } =
     shape;
   const { searched, served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
-  const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...verbatim } = others;
+  const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...last } = others;
+  const { "~recordsEdits": recordsEdits, ...verbatim } = last;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
@@ -68,6 +69,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
       unsendable,
       meaning,
       children,
+      ...recordsEdits && { recordsEdits },
       ...hasDefaultClients && { defaultClients },
     }),
     ...declared && { activities: Object.fromEntries(declared) },

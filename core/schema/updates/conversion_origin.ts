@@ -27,6 +27,8 @@ export interface ConversionOrigin {
   readonly isOpen?: true;
   /** Set once `apply` has changed the converted state. */
   readonly isApplied?: true;
+  /** Set while the converted state lacks the latest updates of `state`. */
+  readonly isPostponed?: true;
   /** Set while older updates are converted with a sample of `state`. */
   readonly sampling?: Sampling;
   /** Why `upgrade` has failed. It may still succeed after a later update. */
@@ -81,6 +83,18 @@ export class Converter {
     return { ...rest, ...marks, state: withFields(origin.state, fields), ...failure };
   }
 
+  /** Applies an older update to the origin alone, which `apply` must not have changed. Returns the origin after that. */
+  postpone(fields: Fields, version: number, origin: ConversionOrigin): ConversionOrigin {
+    const state = withFields(origin.state, fields);
+    return { state, version, isChanged: true, isOpen: true, isPostponed: true };
+  }
+
+  /** Converts the postponed updates, if there are any. Returns the origin after that. */
+  catchUp(state: Fields, origin: ConversionOrigin): ConversionOrigin {
+    const { isPostponed, ...rest } = origin;
+    return isPostponed ? this.applyOlder(state, {}, rest.version ?? 1, rest) : origin;
+  }
+
   /** Applies an older update if a sample of the old state is enough for that, and returns whether it was. */
   #applySampled(state: Fields, fields: Fields, origin: ConversionOrigin): boolean {
     const { sampling, problem, version } = origin;
@@ -101,7 +115,8 @@ export class Converter {
    *
    * @throws {Error} if `upgrade` has failed.
    */
-  close(state: Fields, { isOpen, sampling, ...origin }: ConversionOrigin): ConversionOrigin {
+  close(state: Fields, found: ConversionOrigin): ConversionOrigin {
+    const { isOpen, sampling, ...origin } = this.catchUp(state, found);
     if (origin.problem !== undefined) throw new Error(origin.problem);
     if (!isOpen || !origin.isApplied) return origin;
     const before = this.#conversionOf(state, origin);

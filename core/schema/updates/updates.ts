@@ -3,6 +3,9 @@
 // What is stored follows from the records alone, whichever schema the code has. So replicas stay equal while their boxes
 // get another one, and a changed default leaves the past alone. A handler's state also has the defaults that no record
 // has set. Those are *implied*: rows leave them out, and the next record has them.
+//
+// A large field is recorded as an edit, but only of a value that the records alone give: never of one with an implied
+// default, or of one that `upgrade` may have made. A replay may begin at an older row, and with a later `upgrade`.
 
 import { ApplyCheck } from "./apply_check.ts";
 import { changedFields } from "./conversion.ts";
@@ -12,12 +15,11 @@ import {
   type Data,
   encodeData,
   type Fields,
-  fromJsonValue,
   isFields,
   setProperty,
-  toJsonValue,
 } from "../../data/data.ts";
-import type { AgentDefinition, Updater, Updates } from "../../contract/definition.ts";
+import type { AgentDefinition, FieldGuard, Updater, Updates } from "../../contract/definition.ts";
+import { type Drafts, findEdit, type ValueEdit } from "../../data/edit.ts";
 import { isObject, ownValue } from "../../data/record.ts";
 import { weakField } from "../../data/weak_field.ts";
 import { assert, messageOf } from "../../error.ts";
@@ -27,10 +29,12 @@ import { describeMisfit, type SchemaDifference } from "../state/differences.ts";
 import { defaultsByField } from "../state/defaults.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
 import { isOmitted } from "../state/omissions.ts";
+import { isEditable } from "../state/parse_edit.ts";
 import { formatPath, parsePath } from "../state/paths.ts";
 import { hasSameEncoding } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
 import { UnknownFieldError, UpdateError } from "./update_error.ts";
+import { decodeFields, encodeFields, hasEdits } from "./update_fields.ts";
 import { omissionAdvice } from "./upgrade_errors.ts";
 import { withDerived } from "../../contract/own_parts.ts";
 
@@ -53,10 +57,10 @@ export function isUpdateRecord(record: unknown): record is UpdateRecord {
 export const isUpdateAt = (text: string, offset: number): boolean =>
   text.startsWith(`[{"${updateField}":{`, offset);
 
-/** The fields that a record of `ctx.update` sets; undefined for each that it clears. */
+/** The fields that a record of `ctx.update` without edits sets; undefined for each that it clears. */
 export function fieldsOfUpdate(record: unknown): Fields {
   assert(isUpdateRecord(record), "ctx.update has made the record");
-  return fromJsonValue(record[0][updateField], 0, {}) as Fields;
+  return decodeFields(record[0][updateField], {});
 }
 
 /** The parts that stand for a schema in `durable`. */
@@ -79,7 +83,12 @@ export function updateParts(
     return { issues: [{ message: `${problem}, so keep record and apply beside that schema` }] };
   }, {});
   return {
-    ...withDerived(definition, { updates, schema: durable }),
+    ...withDerived(definition, {
+      updates,
+      schema: durable,
+      // `apply` changes items in place, and its records do not reach the old state during an upgrade.
+      recordsEdits: apply === undefined && isEditable(schema.type),
+    }),
     durable: () => updates.complete({}),
     apply: (state, each) => updates.apply(state as Fields, each),
     upgrade: (state, from) => updates.upgrade(state, from),
@@ -105,6 +114,10 @@ class StateUpdates implements Updates {
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
   readonly #verdicts = weakField<SchemaDifference | null>();
+  /** What edits have made in a state since it was completed. No handler has seen that, so a replay need not copy it again. */
+  readonly #drafts = weakField<Drafts>();
+  /** If the code has `upgrade`: the fields to which an update of this version has given an object since the load. */
+  readonly #rewritten = weakField<Set<string>>();
   /** Undefined if the author has no `apply`. */
   readonly #applyCheck: ApplyCheck | undefined;
 
@@ -165,6 +178,7 @@ class StateUpdates implements Updates {
   }
 
   #completeFields(state: Fields): void {
+    if (this.#drafts.get(state) !== undefined) this.#drafts.set(state, undefined);
     if (originField in state) {
       this.#origins.set(state, state[originField] as ConversionOrigin);
       delete state[originField];
@@ -195,7 +209,7 @@ class StateUpdates implements Updates {
       this.#nested.recordedIn(state as Fields) !== undefined;
   }
 
-  recordOf(durable: unknown, update: unknown, updater?: Updater): UpdateRecord {
+  recordOf(durable: unknown, update: unknown, updater?: Updater, guard?: FieldGuard): UpdateRecord {
     const state = durable as Fields;
     const { version } = this.#own;
     const fields: Fields = {};
@@ -207,8 +221,16 @@ class StateUpdates implements Updates {
       fields[name] = state[name];
     }
     try {
-      Object.assign(fields, this.#schema.changesOf(state, update, updater));
-      return [{ [updateField]: toJsonValue(fields, 0), ...version > 1 && { version } }];
+      const changes = this.#schema.changesOf(state, update, updater, guard);
+      let edits: Record<string, ValueEdit> | undefined;
+      for (const name in changes) {
+        const isRecorded = guard?.protects(state[name]) && !Object.hasOwn(fields, name) &&
+          (!this.#hasUpgrade || this.#rewritten.get(state)?.has(name));
+        const edit = isRecorded ? findEdit(state[name], changes[name]) : undefined;
+        if (edit === undefined) setProperty(fields, name, changes[name]);
+        else setProperty(edits ??= {}, name, edit);
+      }
+      return [{ [updateField]: encodeFields(fields, edits), ...version > 1 && { version } }];
     } catch (error) {
       throw new UpdateError(messageOf(error), error instanceof UnknownFieldError);
     }
@@ -229,6 +251,8 @@ class StateUpdates implements Updates {
     if (!isFields(stored)) {
       return this.#hasUpgrade ? this.#converter.upgraded(stored, version) : stored;
     }
+    const earlier = stored[originField] as ConversionOrigin | undefined;
+    if (earlier?.isPostponed) return this.upgrade(earlier.state as Data, earlier.version ?? 1);
     const old = filterFields(stored, (name) => name !== originField);
     if (this.#isBlank(old)) return old;
     const origin: ConversionOrigin = {
@@ -293,8 +317,9 @@ class StateUpdates implements Updates {
   #applyRecord(
     state: Fields,
     record: unknown,
-    origin: ConversionOrigin | undefined,
+    found: ConversionOrigin | undefined,
   ): ConversionOrigin | undefined {
+    const origin = found && this.#converter.catchUp(state, found);
     if (origin?.problem !== undefined) return { ...origin, isApplied: true };
     const wasBlank = this.#isBlank(state);
     this.#applyOwn(state, record);
@@ -314,20 +339,34 @@ class StateUpdates implements Updates {
     origin: ConversionOrigin | undefined,
   ): ConversionOrigin | undefined {
     const [{ [updateField]: written, version = 1 }] = record;
-    const fields = fromJsonValue(written, 0, {}) as Fields;
+    const drafts = hasEdits(written) ? this.#drafts.get(state) ?? new WeakSet() : undefined;
+    if (drafts !== undefined) this.#drafts.set(state, drafts);
     const isOlder = version < this.#own.version;
     if (isOlder && this.#hasUpgrade) {
       // Records of `apply` may precede the first update.
       if (origin === undefined && !this.hasRecord && !this.#isBlank(state)) {
         throw new Error(`an update of version ${version} follows a state of a later version`);
       }
-      return this.#converter.applyOlder(state, fields, version, origin);
+      const fields = decodeFields(written, origin?.state ?? state, drafts);
+      // Edits are short, so thousands may follow each other, and each conversion reads the whole state.
+      return origin && !origin.isApplied && (origin.isPostponed || hasEdits(written))
+        ? this.#converter.postpone(fields, version, origin)
+        : this.#converter.applyOlder(state, fields, version, origin);
     }
     if (origin !== undefined) this.#converter.close(state, origin);
     if (this.hasRecord && this.#hasUpgrade) this.#marked.add(state);
+    const fields = decodeFields(written, state, drafts);
+    if (this.#hasUpgrade) this.#noteRewritten(state, fields);
     this.#nested.updated(state, fields);
     this.#assign(state, fields);
     return isOlder ? { state: {}, version, isOpen: true } : undefined;
+  }
+
+  #noteRewritten(state: Fields, fields: Fields): void {
+    for (const name in fields) {
+      if (!isObject(fields[name])) continue;
+      this.#rewritten.set(state, (this.#rewritten.get(state) ?? new Set<string>()).add(name));
+    }
   }
 
   /**
@@ -337,7 +376,7 @@ class StateUpdates implements Updates {
    * @throws {TypeError} if a value changes. On a copy, the handler would go on reading the old one.
    */
   #applyToFrozen(state: Fields, [{ [updateField]: written }]: UpdateRecord): void {
-    for (const [name, value] of Object.entries(fromJsonValue(written, 0, {}) as Fields)) {
+    for (const [name, value] of Object.entries(decodeFields(written, state))) {
       if (hasSameEncoding(value, ownValue(state, name))) continue;
       throw new TypeError(
         `Cannot update durable.${name}: this handler has frozen the state. Freeze a copy, as in produce({ ...durable }, recipe)`,
