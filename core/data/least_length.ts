@@ -34,9 +34,12 @@ function roomAfter(
   if (Array.isArray(value)) {
     const old: readonly unknown[] = Array.isArray(known) ? known : [];
     room -= value.length + 1;
-    for (let at = 0; at < value.length && room >= 0; at++) {
+    // `next` follows the kept items past an added or a removed one.
+    for (let at = 0, next = 0; at < value.length && room >= 0; at++) {
       const part = at < old.length ? old[at] : undefined;
-      if (value[at] !== part) room = roomAfter(value[at], room, weight, depth - 1, part);
+      if (next < old.length && value[at] === old[next]) next++;
+      else if (next + 1 < old.length && value[at] === old[next + 1]) next += 2;
+      else if (value[at] !== part) room = roomAfter(value[at], room, weight, depth - 1, part);
     }
     return room;
   }
