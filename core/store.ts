@@ -169,6 +169,17 @@ export function textOfRowKey(key: string): string {
 /** What sorts after this key, and before all later ones. */
 export const keyAfter = (key: string): string => `${key}\x01`;
 
+/**
+ * The bound of a scan of the keys that begin with `prefix`; undefined if all later keys do. Without
+ * it, a scan of a write buffer would pass all tombstones up to the next row, whatever their prefix.
+ */
+export function boundOf(prefix: string): ScanBound | undefined {
+  const last = prefix.charCodeAt(prefix.length - 1);
+  if (last === 0xffff) return boundOf(prefix.slice(0, -1));
+  const next = String.fromCharCode(last === 0xd7ff ? 0xe000 : last + 1);
+  return prefix === "" ? undefined : { below: prefix.slice(0, -1) + next };
+}
+
 /** A whole number from 0 as a text that sorts as the number does. */
 export const sortable = (number: number): string => String(number).padStart(16, "0");
 
@@ -180,11 +191,11 @@ export function* keysIn(
   table: Table,
   prefix = "",
 ): Generator<string, void> {
+  const bound = boundOf(prefix);
   // Most prefixes have few keys.
   for (let from = prefix, limit = 4;; limit = Math.min(4 * limit, keysAtOnce)) {
-    const page = reader.keys(table, from, limit);
+    const page = reader.keys(table, from, limit, bound);
     for (const key of page) {
-      if (!key.startsWith(prefix)) return;
       yield key;
       from = keyAfter(key);
     }

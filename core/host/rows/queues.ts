@@ -19,7 +19,7 @@
 // `waiting NAME VALUE ORDER ID`, earliest first, until it is admitted, and then
 // `window NAME VALUE ORDER ID`, latest first. See ../work/value_queues.ts.
 
-import { rowKeyOf, sortable, type StoreReader, textOfRowKey } from "../../store.ts";
+import { boundOf, rowKeyOf, sortable, type StoreReader, textOfRowKey } from "../../store.ts";
 import { isPostponed, isQueued, numberOf, type Work } from "../records/ledger.ts";
 
 export const freshAlarmQueue = "alarm set";
@@ -109,7 +109,7 @@ export function queueKeysIn(
   limit: number,
   from = prefix,
 ): string[] {
-  return rows.keys("queue", from, limit).filter((key) => key.startsWith(prefix));
+  return rows.keys("queue", from, limit, boundOf(prefix)).filter((key) => key.startsWith(prefix));
 }
 
 function orderOf(work: Work): number {
