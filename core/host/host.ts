@@ -276,6 +276,8 @@ export class Host {
 
   /** Routes messages by a new grid from now on. That grid must have the same agents on this box. */
   reroute(grid: Grid, definitions: HostOptions["definitions"]): void {
+    // A run may be stuck at a step for which the old grid had no route.
+    if (grid !== this.grid) this.#dispatcher.retryWaiting();
     this.#effects.options = { ...this.#effects.options, grid, definitions };
     this.#effects.router.follow(grid, this.box);
   }

@@ -1,6 +1,7 @@
 // Extracts an agent's own state and pending work for display in a web page. The raw state may also
 // contain the host's ledger, or be the state of the executor that runs the agent.
 
+import { awaitsNextStart } from "../contract/next_start.ts";
 import type { AgentInstance } from "./handlers/instance.ts";
 import { sampleOf } from "./store/view.ts";
 import { ownState } from "./whole_agents.ts";
@@ -78,5 +79,5 @@ function describePending(work: Work): Pending {
     : `${work.name}${of}`;
   const error = work.error === undefined ? "" : `, last error: ${work.error}`;
   const text = `${work.kind} ${what}${error}`;
-  return work.kind === "alarm" ? { text, dueAt: work.at } : { text };
+  return work.kind === "alarm" && !awaitsNextStart(work) ? { text, dueAt: work.at } : { text };
 }

@@ -185,11 +185,12 @@ Deno.test("the note of a bug names its line", () => {
 });
 
 Deno.test("a stuck run has failing work, which an operator can retry at once", () => {
-  const run = flowRig(inTurn(() => null));
+  let code = inTurn(() => null);
+  const run = flowRig((flow, input) => code(flow, input));
   run.request("start");
   const [{ id, error }] = run.agent.entity("k").work;
   assertStringIncludes(error ?? "", "the run is stuck: TypeError");
-  run.deploy(original);
+  code = original;
   run.agent.work("retry", id);
   assertEquals([run.running(), run.alarms()], [["a flight"], []]);
 });

@@ -13,7 +13,7 @@ import {
   type Run,
   type SetAsideStep,
 } from "./run.ts";
-import { idOf } from "./set_aside.ts";
+import { idOf, mustComeAgain } from "./set_aside.ts";
 import { digestUnderKey, setChildKey, type StepCommand } from "./tasks.ts";
 import type { BegunWait } from "./waits.ts";
 
@@ -23,6 +23,8 @@ export interface Matching {
   readonly loose: ReadonlySet<number>;
   /** These cancelled steps begin again, since the code would wait for them for ever. */
   readonly restarted: ReadonlySet<number>;
+  /** The ids of the set-aside steps that the plan's preview has come to, by the numbers of the new steps. */
+  readonly foreseen?: ReadonlyMap<number, number>;
 }
 
 /** A step that the code has asked for, and that is not recorded yet. */
@@ -50,6 +52,12 @@ export class Matcher {
   readonly unmatched: Set<SetAsideStep>;
   /** The steps that take over an earlier end, by their numbers. */
   readonly earlierEnds = new Map<number, EarlierEnd>();
+  /** Those of them that the code had cancelled, and waits for again. */
+  readonly cancelled = new Set<number>();
+  /** The unmatched steps that the code may not leave out. */
+  readonly #required: Set<SetAsideStep>;
+  /** The number of the last step in `Matching.foreseen`; or -1. */
+  readonly #lastForeseen: number;
   readonly #run: Readonly<Run>;
   readonly #matching: Matching | undefined;
   /** The unmatched steps, under each of the keys by which a command may find them. */
@@ -69,6 +77,8 @@ export class Matcher {
     this.#run = run;
     this.#matching = matching;
     this.unmatched = new Set(setAside.filter(({ verdict }) => verdict !== "redone"));
+    this.#required = new Set(this.unmatched.values().filter(mustComeAgain));
+    this.#lastForeseen = matching?.foreseen?.keys().reduce((a, b) => Math.max(a, b), -1) ?? -1;
     for (const step of this.unmatched) {
       for (const key of this.#keysOf(step)) this.#index.getOrInsert(key, new Set()).add(step);
     }
@@ -77,6 +87,42 @@ export class Matcher {
     for (const step of run.repair?.isForced ? steps : [...steps, ...setAside]) {
       if (step.kind === "child") this.#childKeys.add(childKeyOf(step));
     }
+  }
+
+  /** Whether the code has yet to come to a step that it may not leave out. */
+  get lacksRequired(): boolean {
+    return this.#required.values().some(mustComeAgain);
+  }
+
+  /** Whether the unrecorded steps rely on a plan that has foreseen further set-aside steps. */
+  get isBehindPlan(): boolean {
+    return this.#lastForeseen >= this.#ids.length && this.#exceptions().length > 0;
+  }
+
+  /**
+   * Whether an unrecorded step uses an exception that the plan does not cover. Beyond its first steps,
+   * a plan covers only redone steps and their time limits, where its preview has come to them.
+   */
+  get hasLeftPlan(): boolean {
+    const exceptions = this.#exceptions();
+    if (exceptions.length === 0) return false;
+    const { restarted, foreseen } = this.#matching ?? {};
+    const requests = [...this.requests.values()];
+    const isRedo = (step?: SetAsideStep) => step?.verdict === "redo" && !isWait(step);
+    const isLimit = ({ id, kind, place }: SetAsideStep) =>
+      kind === "sleep" && place?.[1] !== undefined && restarted?.has(id);
+    return !requests.some(({ earlier }) => isRedo(earlier)) ||
+      !exceptions.every((step) => isRedo(step) || isLimit(step)) ||
+      requests.some(({ number, earlier }) => foreseen?.get(number) !== earlier?.id);
+  }
+
+  /**
+   * Whether the execution can take further events. An unrecorded step would miss the end of the work
+   * that it takes over, and a forced repair logs what each of its plans repeats.
+   */
+  get mayBeCached(): boolean {
+    if (this.#run.repair?.isForced) return this.#matching === undefined && this.requests.size === 0;
+    return this.requests.values().every(({ earlier, isRedone }) => !earlier || isRedone);
   }
 
   /** The id of a step that has begun; -1 for -1. */
@@ -127,6 +173,16 @@ export class Matcher {
     return (end.event as readonly unknown[]).with(2, step) as unknown as typeof end.event;
   }
 
+  /** The set-aside steps that unrecorded steps may have taken by an exception of the matching. */
+  #exceptions(): SetAsideStep[] {
+    const { loose, restarted } = this.#matching ?? {};
+    return [...this.requests.values()].flatMap(({ command, earlier }) => {
+      if (earlier === undefined) return [];
+      const isEqual = !isWait(earlier) && earlier.digest === command.digest;
+      return restarted?.has(earlier.id) || (loose?.has(earlier.id) && !isEqual) ? [earlier] : [];
+    });
+  }
+
   #match(number: number, command: StepCommand, find: () => SetAsideStep | undefined): boolean {
     const recorded = this.#run.steps[number];
     const earlier = recorded ? undefined : find() ?? this.#findLoose(command);
@@ -138,6 +194,7 @@ export class Matcher {
     const end = isRedone ? undefined : known.earlierEnd;
     if (end !== undefined) this.earlierEnds.set(number, end);
     if (end?.event !== undefined) this.#due.push([end, number]);
+    else if (end !== undefined) this.cancelled.add(number);
     return true;
   }
 
@@ -146,6 +203,7 @@ export class Matcher {
     const isRedone = earlier.verdict === "redo" ||
       this.#matching?.restarted.has(earlier.id) === true;
     this.unmatched.delete(earlier);
+    this.#required.delete(earlier);
     for (const key of this.#keysOf(earlier)) this.#index.get(key)?.delete(earlier);
     const call = this.#calls[number] ?? 0;
     this.requests.set(number, { number, command, call, earlier, isRedone });
@@ -240,7 +298,10 @@ export class Matcher {
 export function countEqual(a: unknown, b: unknown): number {
   if (typeof a !== "object" || a === null) return Number(a !== undefined && a === b);
   const other = fieldsOf(b);
-  return Object.entries(a).reduce((sum, [name, value]) => sum + countEqual(value, other[name]), 0);
+  const own = fieldsOf(a);
+  let sum = 0;
+  for (const name in own) sum += countEqual(own[name], other[name]);
+  return sum;
 }
 
 function identityOf(step: SetAsideStep): string {

@@ -1,6 +1,6 @@
 // Shows which set-aside steps the code of a repaired run will come to. The steps that have no
 // result yet get made-up ones, which are never stored. So a preview can be wrong, and it is made
-// again before each step that really begins.
+// again before each step that it may be wrong about: see `needsPlan`.
 
 import { isEqual } from "../data/equal.ts";
 import { unlessThrown } from "../error.ts";
@@ -13,7 +13,10 @@ import type { StuckError } from "./stuck.ts";
 import type { StepCommand } from "./tasks.ts";
 import { readStored, sampleValue } from "./values.ts";
 
-/** How many further steps a preview ends with made-up results. The code may loop for ever. */
+/**
+ * How many further steps a preview ends with made-up results. The code may loop for ever. It ends one
+ * more for each recorded step, so that the plans of a long redo become rarer as their replays grow.
+ */
 const stepsMax = 256;
 
 export interface ReplayPreview {
@@ -81,7 +84,11 @@ export function preview(
       execution.suppose(number, { ok: false, error: new StepFailedError(command.name, "") });
     }
     let cancels = fails ? 0 : run.repair?.cancels.length ?? 0;
-    for (let left = stepsMax + awaited.size; left > 0 && !execution.isOver; left--) {
+    for (
+      let left = stepsMax + awaited.size + run.steps.length;
+      left > 0 && !execution.isOver;
+      left--
+    ) {
       const hasCaughtUp = matcher.unmatched.size === 0 && cancelledSteps(execution).length === 0;
       if (hasCaughtUp && mode !== "toEnd") break;
       const [step, command] = nextToEnd(execution) ?? [];
@@ -109,11 +116,8 @@ export function preview(
 }
 
 /** The steps that the code waits for, although it had cancelled them before the repair. */
-export function cancelledSteps({ open, matcher }: Execution): number[] {
-  return [...open.keys()].filter((step) => {
-    const end = matcher?.earlierEnds.get(step);
-    return end !== undefined && end.event === undefined;
-  });
+export function cancelledSteps({ matcher }: Execution): number[] {
+  return [...matcher?.cancelled ?? []].sort((a, b) => a - b);
 }
 
 /** The next step to get a made-up end. Waits come last, since they are often time limits. */

@@ -14,7 +14,15 @@ import { findUnpaired, type Unpaired } from "./pairing.ts";
 import { cancelledSteps, isSamePath, mayFail, preview, type ReplayPreview } from "./preview.ts";
 import type { RunRecord } from "./records.ts";
 import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
-import { idOf, matters, resumedHistory, wasStarted, withCancelFirst } from "./set_aside.ts";
+import {
+  idOf,
+  isUnnamed,
+  matters,
+  mustComeAgain,
+  resumedHistory,
+  wasStarted,
+  withCancelFirst,
+} from "./set_aside.ts";
 
 /** Why an operator must name a step. */
 export type Reason =
@@ -41,12 +49,12 @@ export interface RepairPlan {
   readonly paths?: Readonly<Record<RepairClock, ReplayPreview>>;
 }
 
-/** Whether an execution that has matched only equal steps may have done so wrongly, or too soon. */
+/** Whether an execution may have matched its latest steps wrongly, or too soon. */
 export function needsPlan({ repair }: Run, execution: Execution): boolean {
   const { matcher } = execution;
   if (repair === undefined || matcher === undefined) return false;
   return repair.cancels.length > 0 || cancelledSteps(execution).length > 0 ||
-    (!repair.isForced && matcher.unmatched.values().some(mustComeAgain)) ||
+    (!repair.isForced && matcher.lacksRequired) || matcher.hasLeftPlan ||
     matcher.requests.values().some(({ command, earlier }) => !earlier && matcher.hasAlike(command));
 }
 
@@ -131,6 +139,14 @@ export function repeatsOf({ certain, awaited, unmatched }: ReplayPreview): Reque
     awaited.has(number) &&
     (earlier === undefined ? names.has(nameOfStep(command)) : isRedone && hasRun(earlier))
   );
+}
+
+/** The matching by which a run carries out a plan. */
+export function matchingToFollow({ matching, preview }: RepairPlan): Matching {
+  const foreseen = requestsOf(preview).flatMap(({ number, earlier }) =>
+    earlier === undefined ? [] : [[number, earlier.id] as const]
+  );
+  return { ...matching, foreseen: new Map(foreseen) };
 }
 
 const requestsOf = ({ certain, later }: ReplayPreview): RequestedStep[] => [...certain, ...later];
@@ -235,17 +251,9 @@ function nextRestarted(seen: ReplayPreview, isForced: boolean): SetAsideStep[] {
   return isForced || !stalled.some(wasStarted) ? [...limits, ...stalled] : limits;
 }
 
-const isUnnamed = (step: SetAsideStep): boolean => step.verdict === undefined && matters(step);
-
 /** Whether an operator must say if a step stands for one with other arguments, or in another place. */
 const isUnsettled = (step: SetAsideStep): boolean =>
   isUnnamed(step) || (step.isLeftOut === true && matters(step));
-
-/**
- * Whether the code may not leave a step out. That includes a kept step whose result it was going to
- * get: if a later deploy renames that step, the new name would repeat its effect.
- */
-const mustComeAgain = (step: SetAsideStep): boolean => isUnnamed(step) || step.isExpected === true;
 
 function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): RepairPlan {
   const seen = plan.preview;

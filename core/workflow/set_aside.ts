@@ -2,6 +2,7 @@
 // history that makes the code begin again. A step that the code asks for again then takes over the
 // end of the one that it stands for. repair.ts has the rules.
 
+import { weakField } from "../data/weak_field.ts";
 import { assert } from "../error.ts";
 import { childTypes } from "./protocol.ts";
 import {
@@ -60,6 +61,16 @@ export function matters(step: RunStep): boolean {
   return wasStarted(step) && step.name !== childTypes.cancel &&
     step.earlierEnd?.event?.[0] !== "refused";
 }
+
+export const isUnnamed = (step: SetAsideStep): boolean =>
+  step.verdict === undefined && matters(step);
+
+/**
+ * Whether the code may not leave a step out. That includes a kept step whose result it was going to
+ * get: if a later deploy renames that step, the new name would repeat its effect.
+ */
+export const mustComeAgain = (step: SetAsideStep): boolean =>
+  isUnnamed(step) || step.isExpected === true;
 
 /** The end of each step that has a result or a signal in the history, with its index there. */
 export function endsInHistory(
@@ -205,20 +216,24 @@ function earlierEndsOf(
   };
 }
 
+/** The steps of a backlog that can be taken over, by their ids. Each new step looks one up. */
+const openSteps = weakField<Map<number, SetAsideStep>>();
+
 /** Completes newly recorded steps with what they take over, and removes that from `repair`. */
 export function takeOverSetAside(
   repair: RepairBacklog,
   begun: readonly RunStep[],
 ): readonly RunStep[] {
   if (!begun.some(({ id }) => id !== undefined)) return begun;
-  const byId = new Map(
+  const byId = openSteps.get(repair.steps) ?? new Map(
     repair.steps.filter(({ verdict }) => verdict !== "redone").map((step) => [step.id, step]),
   );
   const gone = new Set<SetAsideStep>();
   const steps = begun.map((step) => {
     if (step.id === undefined) return step;
     const earlier = byId.get(step.id);
-    assert(earlier !== undefined && !gone.has(earlier), "a set-aside step is taken over once");
+    assert(earlier !== undefined, "a set-aside step is taken over once");
+    byId.delete(step.id);
     if (step.isRedone && matters(earlier)) earlier.verdict = "redone";
     else gone.add(earlier);
     if (step.isRedone) return step;
@@ -227,7 +242,8 @@ export function takeOverSetAside(
     const { begunAfter: _after, begunBefore: _before, place: _place, ...taken } = unnamed;
     return { ...step, ...taken, digest: step.digest };
   });
-  repair.steps = repair.steps.filter((step) => !gone.has(step));
+  if (gone.size > 0) repair.steps = repair.steps.filter((step) => !gone.has(step));
+  openSteps.set(repair.steps, byId);
   return steps;
 }
 

@@ -2,6 +2,7 @@
 // waits no longer than its limit, an activity that has a result does not run again, and a queue
 // keeps its order and its concurrency.
 
+import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import { activityBackoffMsMax } from "../../core/host/work/activity_backoff.ts";
 import { handlerThrewPrefix } from "../../core/host/handlers/faults.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
@@ -143,7 +144,7 @@ export class RetryWatch {
         const key = `${runner.box} ${runner.term} ${id} ${work.at}`;
         const leftMs = work.at - world.timeOfDay(runner.box).agreed;
         const limitMs = limitOf(runner, work) + (work.requestedMs ?? 0);
-        if (isQueued(work)) continue;
+        if (isQueued(work) || awaitsNextStart(work)) continue;
         if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };
         this.#waits.set(key, wait);

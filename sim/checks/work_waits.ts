@@ -1,6 +1,7 @@
 // Lists everything that an agent waits for, in one form: the work in its ledger, and the timers and
 // questions in its memory.
 
+import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { parseTimerKey } from "../../core/host/work/entities.ts";
@@ -57,7 +58,9 @@ export function waitsOf(runner: LocatedAgent, world: World): AwaitedWork[] {
     name: work.kind === "question" ? work.message.type : work.name,
     entity: work.origin.entity,
     isDurable: true,
-    inMs: (work.kind === "question" ? work.endsAt ?? Infinity : work.at) - wallNow,
+    inMs: awaitsNextStart(work)
+      ? Infinity
+      : (work.kind === "question" ? work.endsAt ?? Infinity : work.at) - wallNow,
   }));
   return [...stored, ...volatileOf(runner, world), ...requestsOf(runner)];
 }

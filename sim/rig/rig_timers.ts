@@ -2,6 +2,7 @@
 // as long as a question or an attempt is open, so a year would take millions of steps. Those that
 // can run no handler of the agent are postponed until the end of a long `Rig.advance`.
 
+import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import { optionOf } from "../../core/contract/activity.ts";
 import { repeatTimer } from "../../core/definitions/ask.ts";
 import type { Host } from "../../core/host/host.ts";
@@ -103,7 +104,7 @@ export class RigTimers {
   }
 
   /**
-   * When a timer or pending work is next due; undefined if only held or given-up work is left.
+   * When a timer or pending work is next due; undefined if all work that is left needs an operator.
    *
    * @param running The ids of the running attempts.
    */
@@ -116,7 +117,7 @@ export class RigTimers {
     let hasSkipped = false;
     for (const [id, work] of this.#allWork()) {
       const isUnderWay = work.at <= wallNow && !work.result && (running.has(id) || timed.has(id));
-      if (work.isHeld || work.isGivenUp) hasSkipped = true;
+      if (work.isHeld || work.isGivenUp || awaitsNextStart(work)) hasSkipped = true;
       else if (!isUnderWay) at = Math.min(at, Math.ceil(this.#timeOf(work.at)));
     }
     if (at < Infinity) return Math.max(at, next.at);

@@ -1,6 +1,7 @@
 // Watches the pending work of a grid's agents, and skips time until that work is due. All clocks go
 // forward at once, as if every box and the network had paused. Agents must tolerate such a pause.
 
+import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { plural } from "../../core/text/wording.ts";
 import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
@@ -318,7 +319,7 @@ export class PendingWatch {
     const near: number[] = [];
     const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
     for (const runner of runners) {
-      for (const { at } of workOf(runner)) {
+      for (const { at } of workOf(runner).filter((work) => !awaitsNextStart(work))) {
         // An attempt or a question that is under way has no future due time; its timer is counted
         // below.
         if (at > this.#wallOf(runner)) add(at - this.#wallOf(runner), nearMs.work);

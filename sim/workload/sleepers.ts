@@ -2,6 +2,7 @@
 // first of a chain of alarms before the clients wake. So time is skipped from one piece of pending
 // work to the next, each time that the agents are idle.
 
+import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import { isQueued } from "../../core/host/records/ledger.ts";
 import { isRetention } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
@@ -137,7 +138,7 @@ export class Sleepers {
         // Invariants may read ended workflow runs, so time is not skipped just to reach their
         // deletion.
         if (isRetention(runner, work)) continue;
-        if (work.isHeld) return undefined;
+        if (work.isHeld || awaitsNextStart(work)) return undefined;
         if (work.kind === "question") {
           if (!isHealed || wallNow - work.since < questionMs) return undefined;
         } else if (work.at <= wallNow && !isQueued(work)) return undefined;

@@ -1,5 +1,6 @@
 // The wording of ledger records and of activity attempts in the story of a run.
 
+import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import type { ActivityEvent, ActivityOutput } from "../../core/contract/activity.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Note } from "../../core/messages/envelope.ts";
@@ -71,6 +72,7 @@ export function describeWork(work: Work): string {
   const of = work.origin.entity === undefined ? "" : ` of ${work.origin.entity}`;
   switch (work.kind) {
     case "alarm":
+      if (awaitsNextStart(work)) return `alarm ${work.name}${of} at the next start`;
       return `alarm ${work.name}${of} in ${formatSpan(work.at - work.since)}`;
     case "activity":
       return `activity ${work.name} ${JSON.stringify(work.input)}${of}`;

@@ -14,6 +14,7 @@ import { announceClaim, completeClaim } from "./claim.ts";
 import { beginDrain, continueDrain, onDrain } from "./drain.ts";
 import {
   checkStore,
+  commitHeld,
   holdUntilCommitted,
   onAttemptEvent,
   onCommitResult,
@@ -144,6 +145,10 @@ export function executorOf(
     regrid(state, ctx) {
       askWhoLeads(stepOf(state, ctx));
       if ("host" in state.phase) rerouteAgent(stepOf(state, ctx), state.phase.host);
+      // The new routes make the agent retry its stuck work.
+      if (state.phase.status === "acting" && !state.phase.host.isSettled) {
+        commitHeld(stepOf(state, ctx));
+      }
       followHandover(stepOf(state, ctx));
     },
     compact: (state, ctx, pass) => onCompact(stepOf(state, ctx), pass),

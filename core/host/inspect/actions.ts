@@ -22,7 +22,7 @@ import {
 } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { readAnswer, readInput, readResult, validateWork } from "../work/stored_work.ts";
-import { endWork, findWork, releaseWork } from "../work/work.ts";
+import { endWork, findWork, releaseWork, retryIfWaiting } from "../work/work.ts";
 import { workRulesOf } from "../work_rules.ts";
 import { InspectionRefusal, requireAnswerFields } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
@@ -119,6 +119,7 @@ function endHold(step: Step, id: string, work: Work): void {
     );
   }
   step.appendToLedger(["amended", id, { isHeld: null }]);
+  retryIfWaiting(step, id, work);
   if (work.kind === "question") askAnew(step, work);
 }
 

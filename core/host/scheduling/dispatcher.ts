@@ -123,6 +123,15 @@ export class Dispatcher {
     this.#run(context, context.self, handler, context, predecessor);
   }
 
+  /** Lets each running agent retry the work that awaits its next start. */
+  retryWaiting(): void {
+    for (const { context } of this.agents.values()) {
+      if (context.instance.status !== "running" || context.instance.agenda === undefined) continue;
+      context.instance.agenda.retryWaiting();
+      this.#unsettled.add(context);
+    }
+  }
+
   /** Calls a running replica's `readAlone`. Its context is closed, so it can have no effects. */
   readAlone(replica: AgentId, operation: Json): Json | undefined {
     const context = this.#running(replica);

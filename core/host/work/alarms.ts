@@ -1,5 +1,6 @@
 // Alarms: timers that are stored as pending work, and so survive a crash. They use wall-clock time.
 
+import { atNextStart } from "../../contract/next_start.ts";
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { Work, WorkIntent } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
@@ -40,7 +41,8 @@ export function setAlarm(
     );
   }
   // For work with an error, `isDue` would blame a longer wait on a wrong clock, and fire at once.
-  if (error !== undefined && at > step.wallNow + throwMs.most) {
+  const isOfStuckRun = at === atNextStart && isWorkflow(step.instance.definition);
+  if (error !== undefined && !isOfStuckRun && at > step.wallNow + throwMs.most) {
     throw new RangeError(`Cannot set alarm ${name} with an error for more than ${throwMs.most} ms`);
   }
   if (step.scope?.isDetached) return;

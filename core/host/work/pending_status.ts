@@ -1,5 +1,6 @@
 // Summarizes an agent's pending work for its status.
 
+import { awaitsNextStart } from "../../contract/next_start.ts";
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { BlockedWork } from "../../messages/inspection.ts";
 import { firstIn } from "./agenda.ts";
@@ -68,7 +69,7 @@ export type PendingStatus = {
   readonly heldPending?: readonly number[];
   /** The work that waits in its queue behind failing or held work. */
   readonly blocked?: readonly BlockedWork[];
-  /** How many runs of a workflow are stuck. Each has a failing alarm, by which it tries again. */
+  /** How many runs of a workflow are stuck. Each has a failing alarm, which awaits the next start. */
   readonly stuck?: number;
   /** How many activities have recently failed for good. They are not pending. */
   readonly givenUp?: number;
@@ -114,7 +115,10 @@ export function pendingStatusOf(
   const failing = failingWork + requests.length;
   const stuck = isWorkflow(definition) ? sizes.get(failedAlarmQueue) : undefined;
   const nextAlarmAt = work.reduce(
-    (least, each) => each.kind === "alarm" && !each.isHeld ? Math.min(least, each.at) : least,
+    (least, each) =>
+      each.kind === "alarm" && !each.isHeld && !awaitsNextStart(each)
+        ? Math.min(least, each.at)
+        : least,
     Infinity,
   );
   const oldest = work.values().filter(({ kind, error }) => kind !== "alarm" || error !== undefined)

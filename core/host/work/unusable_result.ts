@@ -22,7 +22,7 @@ export function hasOutcome({ result, isHeld, error }: Work): boolean {
 }
 
 /**
- * Stores an unusable result to be parsed again later, since new code may accept it. Without
+ * Stores an unusable result to be parsed again at the next start, since new code may accept it. Without
  * `result`, holds the work for an operator.
  */
 export function awaitRepair(
@@ -35,7 +35,7 @@ export function awaitRepair(
   const error = (successPrefix + why).slice(0, errorLengthMax);
   step.note(unusableNote, { name, id, ...key !== undefined && { key }, error });
   if (result !== undefined) {
-    step.appendToLedger(postponement(step, [id, work], error, result));
+    step.appendToLedger(postponement(step, [id, work], error, result, true));
     return;
   }
   step.appendToLedger(["amended", id, { isHeld: true, error, throws: throws + 1, starts: null }]);
