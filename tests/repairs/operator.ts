@@ -194,8 +194,8 @@ export class Operator {
     if (!refusal.startsWith("Cannot repair")) return undefined;
     const after = service.view();
     // An alarm or an answer may also have changed the run meanwhile.
-    const isQuiet = before.work.every(({ kind, nextAt = startedAt }) =>
-      kind === "activity" || (kind === "alarm" && nextAt > service.now)
+    const isQuiet = before.work.every(({ kind, nextAt = startedAt, waitsFor }) =>
+      kind === "activity" || (kind === "alarm" && (nextAt > service.now || waitsFor !== undefined))
     );
     if (isQuiet) this.marks.add("a refusal is compared");
     if (isQuiet && lookOf(before) !== lookOf(after)) this.refusalsThatChanged.push(refusal);

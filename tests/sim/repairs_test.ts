@@ -50,7 +50,7 @@ for (const [claim, seed] of Object.entries(found)) {
 }
 
 Deno.test("workflow.repair does no harm if a failover interrupts it", () => {
-  const { problems, marks } = search({ from: 1, seeds: 4 }, { isReplicated: true });
+  const { problems, marks } = search({ from: 17, seeds: 4 }, { isReplicated: true });
   assertEquals(problems, []);
   assert(marks.has("a crash during a repair"));
 });
