@@ -7,6 +7,7 @@ import { Stepper } from "../../tests/rigs/stepper.ts";
 import { dueAtOnce } from "../host/work/work.ts";
 import { defineWorkflow } from "./define.ts";
 import { runLimits } from "./run.ts";
+import { turnsMax } from "./tasks.ts";
 
 const dayMs = 86_400_000;
 
@@ -104,6 +105,11 @@ Deno.test("far too many steps at once make a run stuck, without a copy of their 
   assertEquals([status, run.running(), copies], ["stuck", [], runLimits.steps]);
   assertMatch(error, /flow.run: a run has at most 20000 steps. Call flow.restart/);
   assertMatch(run.state().line, /^costs_test.ts:/);
+});
+
+Deno.test("an all with more tasks than could ever start is refused before any does", () => {
+  const run = flowRig((flow) => flow.all(Array(turnsMax + 1)));
+  assertMatch(run.request("start").answer.error, /flow.all: got 1000001 tasks, and a run has at/);
 });
 
 const shapes = {

@@ -22,8 +22,8 @@ export function hasOutcome({ result, isHeld, error }: Work): boolean {
 }
 
 /**
- * Stores an unusable result to be parsed again at the next start, since new code may accept it. Without
- * `result`, holds the work for an operator.
+ * Stores an unusable result to be parsed again at the next start, since new code may accept it.
+ * Without `result`, holds the work for an operator.
  */
 export function awaitRepair(
   step: Step,
