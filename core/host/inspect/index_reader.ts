@@ -52,6 +52,8 @@ export class IndexReader {
   readonly #step: Step;
   readonly #base: KeyedData;
   readonly #recent: RecentIndex;
+  /** The fields that {@linkcode confirmMatch} has last found to meet the filter of this step. */
+  #confirmed: IndexedFields | undefined;
 
   constructor(step: Step) {
     const data = dataOf(step);
@@ -190,10 +192,18 @@ export class IndexReader {
    * @throws {OvidError} `store.corrupt` unless the entity meets the conditions.
    */
   confirmMatch({ conditions }: IndexFilter, rowKey: string, row: FieldsRow): void {
-    if (conditions.length === 0 || this.isRecent(rowKey)) return;
+    // Most entities of a page have the same values there as the one before.
+    let isKnown = true;
+    for (const { field } of conditions) {
+      isKnown &&= this.#confirmed !== undefined && row.fields[field] === this.#confirmed[field];
+    }
+    if (isKnown || this.isRecent(rowKey)) return;
     const filter = { conditions, terms: [] };
     const fields = Object.fromEntries(conditions.map(({ field }) => [field, row.fields[field]]));
-    if (passes(indexEntryOf({ sortable: [], fields }), filter)) return;
+    if (passes(indexEntryOf({ sortable: [], fields }), filter)) {
+      this.#confirmed = fields;
+      return;
+    }
     const { index, store } = this.#base;
     index.read(({ isComplete }) => {
       if (!isComplete || passes(indexEntryOf(parseFields(index.textOf(rowKey))), filter)) return;
