@@ -78,8 +78,19 @@ export const overflowMessage = "Maximum call stack size exceeded";
 
 /** The stack of any thrown value, with its message. A huge one loses its middle. */
 export function stackOf(error: unknown): string {
+  shortenMessage(error);
   const stack = error instanceof Error ? readField(error, "stack") : undefined;
   return typeof stack === "string" ? withinTextLimit(stack) : messageOf(error);
+}
+
+/**
+ * Cuts a huge message in its error. Deno builds a stack when it is first read, and aborts the process
+ * if that gives too long a string.
+ */
+export function shortenMessage(error: unknown): void {
+  const message = error instanceof Error ? readField(error, "message") : undefined;
+  if (typeof message !== "string" || message.length <= textLengthMax) return;
+  Reflect.set(error as Error, "message", withinTextLimit(message));
 }
 
 /** The message of any thrown value. A huge one loses its middle. */

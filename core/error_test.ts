@@ -1,5 +1,5 @@
 import { assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
-import { assert, messageOf, OvidError } from "./error.ts";
+import { assert, messageOf, OvidError, stackOf } from "./error.ts";
 
 Deno.test("assert() fails with the belief that was wrong", () => {
   assert(true, "never said");
@@ -22,4 +22,11 @@ Deno.test("OvidError carries a code that a program can act on, and its cause", (
     "Cannot read",
     cause,
   ]);
+});
+
+Deno.test("stackOf() and messageOf() cut the longest message that V8 can hold", () => {
+  const longest = "x".repeat(2 ** 29 - 24);
+  assertEquals(messageOf(new Error(longest)), "[536870888 characters omitted]");
+  const [head, frame] = stackOf(new Error(longest)).split("\n");
+  assertEquals([head, frame.trim().slice(0, 3)], ["Error: [536870888 characters omitted]", "at "]);
 });

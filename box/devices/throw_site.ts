@@ -2,7 +2,7 @@
 // code, which has the source maps and knows the secrets.
 
 import type { ThrowSite } from "../../core/contract/activity.ts";
-import { decodeUrls, unlessThrown } from "../../core/error.ts";
+import { decodeUrls, shortenMessage, unlessThrown } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { redact } from "../../transport/redaction.ts";
 import type { PluginSource } from "../plugins/source.ts";
@@ -45,6 +45,7 @@ function chainOf(thrown: unknown): Error[] {
 }
 
 function framesOf(error: Error, source: PluginSource | undefined): string[] {
+  shortenMessage(error);
   const stack = source?.stackOf(error) ?? String(error.stack);
   // A message may quote another program's stack, as from the body of a response.
   const quoted = new Set(String(error.message).split("\n"));

@@ -17,11 +17,6 @@ export class EffectTracker {
     return this.unfinished > 0;
   }
 
-  /** @throws {RangeError} if an overflow has ended a call. */
-  requireFinished(): void {
-    if (this.hasOverflowed) throw this.errorFor(undefined);
-  }
-
   /** The error to report for a step. After an overflow, other errors may only be its effects. */
   errorFor(thrown: unknown): unknown {
     const isCause = thrown instanceof Interruption || thrown instanceof AgentFailure;
