@@ -21,7 +21,7 @@ import {
 import type { AgentDefinition, FieldGuard, Updater, Updates } from "../../contract/definition.ts";
 import { type Drafts, findEdit, type ValueEdit } from "../../data/edit.ts";
 import { isObject, ownValue } from "../../data/record.ts";
-import { weakField } from "../../data/weak_field.ts";
+import { type WeakField, weakField } from "../../data/weak_field.ts";
 import { assert, messageOf } from "../../error.ts";
 import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema.ts";
@@ -115,7 +115,7 @@ class StateUpdates implements Updates {
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
   readonly #verdicts = weakField<SchemaDifference | null>();
   /** What edits have made in a state since it was completed. No handler has seen that, so a replay need not copy it again. */
-  readonly #drafts = weakField<Drafts>();
+  #drafts: WeakField<Drafts> | undefined;
   /** If the code has `upgrade`: the fields to which an update of this version has given an object since the load. */
   readonly #rewritten = weakField<Set<string>>();
   /** Undefined if the author has no `apply`. */
@@ -178,7 +178,7 @@ class StateUpdates implements Updates {
   }
 
   #completeFields(state: Fields): void {
-    if (this.#drafts.get(state) !== undefined) this.#drafts.set(state, undefined);
+    this.#drafts?.set(state, undefined);
     if (originField in state) {
       this.#origins.set(state, state[originField] as ConversionOrigin);
       delete state[originField];
@@ -223,13 +223,17 @@ class StateUpdates implements Updates {
     try {
       const changes = this.#schema.changesOf(state, update, updater, guard);
       let edits: Record<string, ValueEdit> | undefined;
-      for (const name in changes) {
-        const isRecorded = guard?.protects(state[name]) && !Object.hasOwn(fields, name) &&
-          (!this.#hasUpgrade || this.#rewritten.get(state)?.has(name));
-        const edit = isRecorded ? findEdit(state[name], changes[name]) : undefined;
-        if (edit === undefined) setProperty(fields, name, changes[name]);
-        else setProperty(edits ??= {}, name, edit);
+      if (guard !== undefined) {
+        for (const name in changes) {
+          const isRecorded = guard.protects(state[name]) && !Object.hasOwn(fields, name) &&
+            (!this.#hasUpgrade || this.#rewritten.get(state)?.has(name));
+          const edit = isRecorded ? findEdit(state[name], changes[name]) : undefined;
+          if (edit === undefined) continue;
+          setProperty(edits ??= {}, name, edit);
+          delete changes[name];
+        }
       }
+      Object.assign(fields, changes);
       return [{ [updateField]: encodeFields(fields, edits), ...version > 1 && { version } }];
     } catch (error) {
       throw new UpdateError(messageOf(error), error instanceof UnknownFieldError);
@@ -339,8 +343,7 @@ class StateUpdates implements Updates {
     origin: ConversionOrigin | undefined,
   ): ConversionOrigin | undefined {
     const [{ [updateField]: written, version = 1 }] = record;
-    const drafts = hasEdits(written) ? this.#drafts.get(state) ?? new WeakSet() : undefined;
-    if (drafts !== undefined) this.#drafts.set(state, drafts);
+    const drafts = hasEdits(written) ? this.#draftsOf(state) : undefined;
     const isOlder = version < this.#own.version;
     if (isOlder && this.#hasUpgrade) {
       // Records of `apply` may precede the first update.
@@ -349,7 +352,7 @@ class StateUpdates implements Updates {
       }
       const fields = decodeFields(written, origin?.state ?? state, drafts);
       // Edits are short, so thousands may follow each other, and each conversion reads the whole state.
-      return origin && !origin.isApplied && (origin.isPostponed || hasEdits(written))
+      return origin && !origin.isApplied && (origin.isPostponed || drafts !== undefined)
         ? this.#converter.postpone(fields, version, origin)
         : this.#converter.applyOlder(state, fields, version, origin);
     }
@@ -360,6 +363,13 @@ class StateUpdates implements Updates {
     this.#nested.updated(state, fields);
     this.#assign(state, fields);
     return isOlder ? { state: {}, version, isOpen: true } : undefined;
+  }
+
+  #draftsOf(state: Fields): Drafts {
+    this.#drafts ??= weakField();
+    const drafts = this.#drafts.get(state) ?? new WeakSet();
+    this.#drafts.set(state, drafts);
+    return drafts;
   }
 
   #noteRewritten(state: Fields, fields: Fields): void {
