@@ -30,6 +30,9 @@ import { isUnknownIn } from "../index/unindexed.ts";
 import { type KeySource, mergeKeys } from "../rows/rows.ts";
 import { InspectionRefusal } from "./refusal.ts";
 
+/** The most entities that are checked to tell whether only recent ones have had a value. */
+const staleMax = 16;
+
 /** The sort keys of all values. */
 const anyValue: Interval = [endOf(missingSortKey), allSortKeys[1]];
 
@@ -125,10 +128,16 @@ export class IndexReader {
       }).map((key) => key.slice(prefix.length));
   }
 
-  /** Whether some entity has a value of a field in an interval, or has had one until recently. */
+  /** Whether some entity has a value of a field in an interval. Many stale ones count too. */
   hasValue(field: string, interval: Interval = anyValue): boolean {
-    const hasIn = (index: StoreIndex) => index.tallies(field, interval, 1).length > 0;
-    return this.readStored(hasIn) || hasIn(this.present);
+    if (this.present.tallies(field, interval, 1).length > 0) return true;
+    return this.readStored((stored) => {
+      const tallies = stored.tallies(field, interval, staleMax + 1);
+      if (tallies.reduce((sum, [, count]) => sum + count, 0) > staleMax) return true;
+      const candidates = { kind: "values", field, intervals: [interval] } as const;
+      const scan = { candidates, conditions: [], terms: [], order: [], from: "" };
+      return tallies.length > 0 && stored.places(scan, staleMax).some((key) => !this.isRecent(key));
+    });
   }
 
   /**
