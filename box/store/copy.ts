@@ -27,7 +27,7 @@ import { deleteOldIndexRows, isOldIndexRow } from "./legacy/format7_index.ts";
 import { createListTables, hasListTables, listLayout } from "./lists/tables.ts";
 import { listParts } from "./lists/update.ts";
 import { rowIdParts } from "./row_ids.ts";
-import { loadCommitParts, openToWrite } from "./sqlite.ts";
+import { loadCommitParts, openToWrite, openWithoutJournal } from "./sqlite.ts";
 
 /** How many characters of rows are inserted at once. */
 const batchLength = 500_000;
@@ -187,10 +187,10 @@ function writingTo<T>(path: string, write: () => T): T {
 
 /** Opens a copy, and begins a transaction that cannot be rolled back. */
 function openCopy(path: string): Database {
-  const database = openToWrite(loadModules(), path, tables);
+  const database = openWithoutJournal({ ...loadModules(), openToWrite }, path, tables);
   try {
     // The rows that change during a backup must not stay in free pages.
-    database.exec("pragma journal_mode = off; pragma secure_delete = on; begin");
+    database.exec("pragma secure_delete = on; begin");
     return database;
   } catch (error) {
     database.close();

@@ -19,7 +19,7 @@ import { scannerOf } from "./scrub.ts";
 import { type ChecksummedRow, type Database, loadModules } from "./database.ts";
 import { isOldIndexRow } from "./legacy/format7_index.ts";
 import { listParts } from "./lists/update.ts";
-import { openToWrite } from "./sqlite.ts";
+import { openToWrite, openWithoutJournal } from "./sqlite.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert } from "../../core/error.ts";
 import { systemHas } from "../system.ts";
@@ -79,6 +79,7 @@ const threadParts = {
   isOldIndexRow,
   loadModules,
   openToWrite,
+  openWithoutJournal,
   scannerOf,
   tables,
 };
@@ -176,15 +177,6 @@ function serve(
     const listed = JSON.stringify(rows.map(([key]) => key));
     insertChecksums(to, table, "key in (select value from json_each(?))", listed);
   }
-  /** The draft needs no journal, since it is deleted after any error or crash. */
-  function openDraft(): Database {
-    parts.openToWrite(modules, parts.draft, tables).close();
-    // A defensive connection ignores `journal_mode = off`.
-    draft = new modules.DatabaseSync(parts.draft, { defensive: false });
-    draft.exec(`pragma fullfsync = on; pragma journal_mode = off; pragma synchronous = full;
-      pragma cache_size = -16000`);
-    return draft;
-  }
   function close(): void {
     const from = store;
     const to = draft;
@@ -202,7 +194,7 @@ function serve(
       return progress;
     }
     store ??= new modules.DatabaseSync(parts.path, { readOnly: true });
-    draft ??= openDraft();
+    draft ??= parts.openWithoutJournal(all, parts.draft, tables);
     store.exec("pragma busy_timeout = 5000; begin");
     draft.exec("begin");
     const counts = tables.map((table) => `(select count(*) from ${table}_checksums)`).join("+");
