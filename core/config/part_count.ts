@@ -11,7 +11,8 @@ const partsOfCopy = 3;
 /** The number of agents that these entries expand to. An entry may be invalid, or not be read yet. */
 export function countParts(entries: Iterable<unknown>): number {
   const addresses = new Set<unknown>();
-  let [parts, replicated] = [0, 0];
+  let parts = 0;
+  let replicated = 0;
   for (const entry of entries) {
     const { box, boxes, shard } = fieldsOf(entry);
     if (!Array.isArray(boxes)) {

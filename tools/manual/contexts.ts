@@ -101,7 +101,16 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "agent": using("defineInvariant, review", `defineInvariant({ doc: "", ${hole} });`),
     "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
   },
-  "docs/reference/services.md": { "": inAgent(durable("items: z.array(z.string()).default([])")) },
+  "docs/reference/services.md": {
+    "ctx.update": using(
+      "type ContextOf, z",
+      `const entry = z.object({ id: z.string(), done: z.boolean() });
+      const state = z.object({ items: z.array(entry), byId: z.record(z.string(), entry) });
+      function add(ctx: ContextOf<{ durable: typeof state }>, durable: z.infer<typeof state>,
+        item: z.infer<typeof entry>, id: string) { ${hole} }`,
+    ),
+    "": inAgent(durable("items: z.array(z.string()).default([])")),
+  },
   "docs/testing/unit_tests.md": {
     "await": using("bank, order, paid, simulate"),
     "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),
