@@ -119,6 +119,6 @@ export const everywhere: Rows<Deployed> = {
     grid.tell(add(2, { padding: 64 * 1024 * 1024 }));
     await grid.until("the fault", () => grid.faults().length > 0);
     assertEquals(await sumOf(grid), 1);
-    assertMatch(grid.faults().join(), /^probe: Cannot append \d+ characters .* at most 67108864\./);
+    assertMatch(grid.faults().join(), /^probe: Cannot append over 67108864 characters in one step/);
   },
 };
