@@ -114,10 +114,9 @@ export class FieldCheck {
       tally.add(key ?? name, findingsOf(agent, key, source, applied));
     };
     const finish: FieldPass["finish"] = (tell) => {
-      const rest = added > 0 && added === stored.size
-        ? []
-        : Iterator.from(stored.keys()).drop(added);
-      for (const key of rest) {
+      let skipped = added;
+      for (const key of added > 0 && added === stored.size ? [] : stored.keys()) {
+        if (skipped-- > 0) continue;
         add(key);
         tell?.(() => `compared ${tally.entities} of ${stored.size} entities of ${name}`);
       }

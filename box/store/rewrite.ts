@@ -145,7 +145,7 @@ function serve(
       checksums === JSON.stringify(rows.map((row) => row[1]));
     if (isListed) return;
     // Reading each row alone names the first wrong one.
-    parts.scannerOf(from, table)(next.key, limit).forEach(() => {});
+    Array.from(parts.scannerOf(from, table)(next.key, limit));
     throw new Error(`the table ${table} disagrees with its checksum table`, { cause: "damage" });
   }
   /** Copies about a megabyte of rows. */

@@ -17,6 +17,7 @@ const forBoxes =
   /^(?:(?:Async)?DisposableStack(?:#\w+)?|Uint8Array\w*#\w+Base64|PromiseConstructor#try)$/;
 const ofBoxes = [
   "admin/backup/",
+  "admin/offline/copy_store.ts",
   "admin/offline/image_store.ts",
   "admin/restore/",
   "admin/start/start.ts",
