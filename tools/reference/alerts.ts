@@ -9,9 +9,8 @@ export function alertBlocks(): Record<string, string> {
     rule.severity,
     realDurations.range(rule.minutes),
     rule.summary.replaceAll(/\{(\w+)\}/g, (_, label) => label.toUpperCase()),
-    rule.action,
   ]);
-  const head = ["alert", "severity", "after", "meaning", "what to do"];
+  const head = ["alert", "severity", "after", "meaning"];
   const lines = [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
   return { alerts: lines.join("\n") };
 }

@@ -8,8 +8,9 @@ import type { ExportedGrid, ReplicaGroup } from "../deployment.ts";
 import { labelsOf, podCount, podName, podNameLabel } from "./objects.ts";
 
 /**
- * The resource requests of each kind of container. docs/reference/deployment.md has the
- * measurements.
+ * The resource requests of each kind of container. For a small grid, an idle box was measured at 30m
+ * and 125 MB, the backup at 10m and 90 MB, `ovid apply` at 100 MB, and an idle HAProxy at 15 MB. Each
+ * of three boxes took about 400m and 400 MB for 1,000 calls a second.
  */
 const requests = {
   box: { cpu: "250m", memory: "512Mi" },
