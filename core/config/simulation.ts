@@ -41,7 +41,7 @@ function range(most: number, what: string, least = 1) {
   const part = z.int().min(least).max(most);
   return z.tuple([part, part], { error: "expected two numbers, the least and the most" })
     .refine(([least, most]) => least <= most, "expected the least before the most")
-    .describe(`${what}: the least and the most; the seed picks a number between them`);
+    .describe(`${what}; the seed picks from this range`);
 }
 
 const operation = z.unknown()

@@ -9,12 +9,12 @@ import { type DocumentedSchema, schemaTable } from "./schema_table.ts";
 export function agentBlocks(): Record<string, string> {
   const definitions = [...builtIns.values(), ...builtInComposites.values()];
   const sorted = definitions.toSorted((a, b) => a.type < b.type ? -1 : 1);
-  return { agents: sorted.map(sectionOf).join("\n\n") };
+  const shown = new Map<string, string>();
+  return { agents: sorted.map((each) => sectionOf(each, shown)).join("\n\n") };
 }
 
-function sectionOf({ type, doc, attrs }: AgentDefinition): string {
+function sectionOf({ type, doc, attrs }: AgentDefinition, shown: Map<string, string>): string {
   const schema: DocumentedSchema = toJsonSchema(attrs) ?? {};
-  const hasAttrs = Object.keys(schema.properties ?? {}).length > 0;
-  const body = hasAttrs ? schemaTable(schema, { head: "attr" }) : "It has no attrs.";
-  return [`## ${type}`, doc, body].join("\n\n");
+  const place = { link: `[\`${type}\`](#${type})`, shown };
+  return [`## ${type}`, doc, schemaTable(schema, { head: "attr", place })].join("\n\n");
 }

@@ -1,19 +1,56 @@
-// The generated part of docs/reference/commands.md: the help of every command.
+// The generated parts of docs/reference/commands.md: the help of every command, and once what several of them share.
 
 import { commands } from "../../cli/commands.ts";
-import { helpOf } from "../../cli/shell/command.ts";
+import { type Command, helpOf } from "../../cli/shell/command.ts";
 import { table, verbatim } from "./markdown.ts";
 
 export async function commandBlocks(): Promise<Record<string, string>> {
-  const index = commands.map(({ name, group, summary }, at) => [
-    group === commands[at - 1]?.group ? "" : group,
-    `[\`${name}\`](#ovid-${name})`,
-    summary,
-  ]);
-  const sections = await Promise.all(
-    commands.map(async ({ name, summary, load }) =>
-      `## ovid ${name}\n\n${verbatim(helpOf(await load(), summary))}`
-    ),
+  const loaded = await Promise.all(
+    commands.map(async ({ summary, load }) => ({ summary, command: await load() })),
   );
-  return { commands: [table(["task", "command", "does"], index), ...sections].join("\n\n") };
+  const all = loaded.map(({ command }) => command);
+  const shared = sharedFlags(all);
+  const index = Array.from(
+    Map.groupBy(commands, ({ group }) => group),
+    ([group, members]) => [group, linksTo(members)],
+  );
+  const withDefaultGrid = linksTo(all.filter(({ hasDefaultGrid }) => hasDefaultGrid));
+  return {
+    index: [
+      table(["task", "commands"], index),
+      `In a folder with a \`grid.json\`, you may leave out \`GRID\` for ${withDefaultGrid}.`,
+    ].join("\n\n"),
+    shared: table(["flag", "does"], Array.from(shared, ([flag, doc]) => [`\`${flag}\``, doc])),
+    commands: loaded.map(({ command, summary }) =>
+      `## ovid ${command.name}\n\n${verbatim(shortHelpOf(command, summary, shared))}`
+    ).join("\n\n"),
+  };
+}
+
+const linksTo = (named: readonly { readonly name: string }[]): string =>
+  named.map(({ name }) => `[\`${name}\`](#ovid-${name})`).join(", ");
+
+/** The flags that several commands describe alike, each with its most frequent description. */
+export function sharedFlags(all: readonly Pick<Command, "flags">[]): Map<string, string> {
+  const uses = all.flatMap(({ flags }) => Object.entries(flags)).filter(([, doc]) => doc !== "");
+  const repeated = [...Map.groupBy(uses, (use) => use.join("\n")).values()]
+    .filter(({ length }) => length > 1);
+  // Of two descriptions of one flag, the map keeps the later one.
+  const shared = new Map(repeated.toSorted((a, b) => a.length - b.length).flat());
+  return new Map([...shared].toSorted(([a], [b]) => a < b ? -1 : 1));
+}
+
+/** The help of a command, with only the names of its shared flags in place of `--help`. */
+export function shortHelpOf(
+  command: Command,
+  summary: string,
+  shared: ReadonlyMap<string, string>,
+): string {
+  const isShared = ([flag, doc]: [string, string]): boolean => shared.get(flag) === doc;
+  const entries = Object.entries(command.flags);
+  const flags = Object.fromEntries(entries.filter((entry) => !isShared(entry)));
+  const names = entries.filter(isShared).map(([flag]) => flag.split(" ")[0]);
+  return helpOf({ ...command, flags, hasDefaultGrid: false }, summary)
+    .replace(/^ {2}--help .*\n/m, names.length > 0 ? `Shared flags: ${names.join(", ")}\n` : "")
+    .replace(/^Flags:\n(?! )\n?/m, "");
 }

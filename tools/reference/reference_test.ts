@@ -1,4 +1,5 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { sharedFlags, shortHelpOf } from "./commands.ts";
 import { fillBlocks, staleReferences } from "./main.ts";
 import { schemaTable } from "./schema_table.ts";
 import { slow } from "../../tests/rigs/slow.ts";
@@ -24,4 +25,47 @@ Deno.test("schemaTable() lists nested keys, and refuses one without a descriptio
     "| `batch.size` | integer, 1 to 9 | `2` | This \\| that |",
   );
   assertThrows(() => tableOf(size), Error, "Cannot document batch.size");
+});
+
+Deno.test("schemaTable() only names a key that an earlier table describes alike", () => {
+  const shown = new Map();
+  const tableOf = (link: string, size: number) =>
+    schemaTable({
+      properties: {
+        port: { type: "integer", description: "The port" },
+        size: { type: "integer", description: "The size", default: size },
+      },
+      required: ["port"],
+    }, { head: "attr", place: { link, shown } });
+  assertStringIncludes(tableOf("first", 1), "The port");
+  assertEquals(tableOf("second", 2).split("\n").slice(2), [
+    "| `size` | integer | `2` | The size |",
+    "",
+    "As in first: `port` (required).",
+  ]);
+  assertEquals(tableOf("third", 1), "As in first: `port` (required), `size`.");
+});
+
+Deno.test("a command's section describes each flag that is not shared, and names the others", () => {
+  const usual = { "--json": "Print JSON", "--at BOX": "Connect there" };
+  const rare = { "--json": "Print lines" };
+  const all = [usual, usual, usual, rare, rare, { "--once": "Run once" }];
+  const shared = sharedFlags(all.map((flags) => ({ flags })));
+  assertEquals(Object.fromEntries(shared), usual);
+  const flagsShown = (flags: Record<string, string>) =>
+    shortHelpOf(
+      {
+        name: "go",
+        synopsis: "",
+        flags,
+        examples: {},
+        operands: [0, 0],
+        run: () => Promise.resolve(0),
+      },
+      "Go",
+      shared,
+    ).replaceAll(/ +/g, " ").split("\n").slice(4, -1);
+  assertEquals(flagsShown(usual), ["Shared flags: --json, --at", ""]);
+  assertEquals(flagsShown(rare), ["Flags:", " --json Print lines", ""]);
+  assertEquals(flagsShown({}), []);
 });

@@ -20,6 +20,14 @@ export type DocumentedSchema = {
   readonly $defs?: Readonly<Record<string, DocumentedSchema>>;
 };
 
+/** Where a table stands among those of a page that repeat no row. */
+export interface TablePlace {
+  /** A link to this table, in Markdown. */
+  readonly link: string;
+  /** The rows of the earlier tables, each with its table's link. This table adds its own. */
+  readonly shown: Map<string, string>;
+}
+
 /** What a table needs besides its schema. */
 export interface TableOptions {
   /** The heading of the first column. */
@@ -28,6 +36,8 @@ export interface TableOptions {
   readonly definitions?: DocumentedSchema["$defs"];
   /** Keys whose own keys have another table. */
   readonly closed?: readonly string[];
+  /** With a place, a key that an earlier table describes alike is only named. */
+  readonly place?: TablePlace | undefined;
 }
 
 /**
@@ -36,7 +46,16 @@ export interface TableOptions {
  * @throws {Error} if a key has no description.
  */
 export function schemaTable(schema: DocumentedSchema, options: TableOptions): string {
-  return table([options.head, "type", "default", "meaning"], rowsOf(schema, options, ""));
+  const { head, place } = options;
+  const byLink = Map.groupBy(rowsOf(schema, options, ""), (row) => place?.shown.get(row.join()));
+  const own = byLink.get(undefined) ?? [];
+  for (const row of own) place?.shown.set(row.join(), place.link);
+  const references = [...byLink].filter(([link]) => link !== undefined).map(([link, rows]) => {
+    const keys = rows.map(([key, , preset]) => preset === "required" ? `${key} (required)` : key);
+    return `As in ${link}: ${keys.join(", ")}.`;
+  });
+  const tables = own.length > 0 ? [table([head, "type", "default", "meaning"], own)] : [];
+  return [...tables, ...references].join("\n\n");
 }
 
 function rowsOf(parent: DocumentedSchema, options: TableOptions, prefix: string): string[][] {
