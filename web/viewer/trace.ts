@@ -92,7 +92,7 @@ export interface TraceEvent {
   readonly box?: string;
   readonly from?: string;
   readonly to?: string;
-  /** For a message: why it did not arrive. Missing if it was delivered. */
+  /** For a message: why it did not arrive; `flying` if the run failed meanwhile. Missing if it was delivered. */
   readonly fate?: string;
   /** For a message: when it was sent. */
   readonly sentUs?: number;
