@@ -135,3 +135,23 @@ Deno.test("canary: a late write of the old place is accepted", async () => {
   assertMatch(failure, /was drawn twice/);
   await passChange({ ...trial, broken: { plan: lingering } }, Number(seed));
 });
+
+Deno.test("an agent on several boxes finds an agent that moves by its name, in every stage", async () => {
+  const finder = defineAgent({
+    type: "finder",
+    protocol: {},
+    timers: ["find"],
+    start: (_, ctx) => ctx.setTimer("find", 0),
+    on: {},
+    onTimer: {
+      find(_, ctx) {
+        assertEquals(ctx.receivers("counter"), ["counter"]);
+        ctx.setTimer("find", 5);
+      },
+    },
+  });
+  const grids = [a, b].map((box) => (
+    { counter: counterOn({ box }), finder: { type: "finder", boxes: [a, b, c] } }
+  ));
+  await passChange({ grids, types: { finder }, broken: { plan: lingering } }, 3);
+});
