@@ -36,35 +36,31 @@ export function formatBlocks(): Record<string, string> {
   const durable = [...builtIns.values()].filter((each) => each.durable !== undefined);
   return {
     versions: table(["format", "version", "stands in"], [
-      ["journal", versionIn(journal), "its first line"],
-      ["snapshot", versionIn(snapshot), "its first line"],
+      ...rowsOf("the first line", [
+        ["journal", Number(versionIn(journal))],
+        ["snapshot", Number(versionIn(snapshot))],
+        ...markedFiles.map((name): Versioned => [`\`${name}\``, formatVersions[name]]),
+        ["`last-point`", formatVersions.point],
+        ["`NAME.sum`", formatVersions.sum],
+      ]),
       ["store", `${storeVersion}`, "the field `format` in its table `meta`"],
       ["store with only a ledger", `${ledgerStoreVersion}`, "the same field"],
       ["store with an index", `${indexedStoreVersion}`, "the same field"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
-      ["`progress`", `${formatVersions.progress}`, "its first line, `ovid progress N`"],
-      ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
-      ["`founders`", `${formatVersions.founders}`, "its first line, `ovid founders N`"],
-      ["`restored`", `${formatVersions.restored}`, "its first words, `ovid restored N`"],
-      ["`version`", `${formatVersions.version}`, "its first line, `ovid version N`"],
-      ["`grid`", `${formatVersions.grid}`, "its first line, `ovid grid N`"],
-      ["`owner`", `${formatVersions.owner}`, "its first line, `ovid owner N`"],
-      ["`last-point`", `${formatVersions.point}`, "its first line, `ovid point N`"],
-      ["`restored.sum`, `secret.sum`", `${formatVersions.sum}`, "its first line, `ovid sum N`"],
-      ["backup", `${formatVersions.backup}`, "its file `FORMAT`, `ovid backup N`"],
+      ["backup", `${formatVersions.backup}`, "its file `FORMAT`"],
       ["snapshot file of Gobby", `${formatVersions.gobby}`, "the field `gobby` of its first line"],
       ["lines between boxes", `${wireVersion}`, "the field `ovid` of each `hello`"],
       ["trace of a simulated run", `${traceVersion}`, "the field `version` of its first line"],
-      ...durable.map(({ type, version }) => [
-        `data of \`${type}\``,
-        `${version}`,
+      ...rowsOf(
         "snapshots and `agents.json`",
-      ]),
-      ...Array.from(builtInMachines.values(), ({ name, version = 1 }) => [
-        `rules of machine \`${name}\``,
-        `${version}`,
-        "the log's last entry `upgrade`, and checkpoints; 1 if there is no such entry",
-      ]),
+        durable.map(({ type, version }) => [`\`${type}\``, version]),
+        "data of ",
+      ),
+      ...rowsOf(
+        "checkpoints, and the log's last `upgrade`; else 1",
+        Array.from(builtInMachines.values(), ({ name, version = 1 }) => [`\`${name}\``, version]),
+        "rules of machine ",
+      ),
     ]),
     journal: verbatim(journal),
     snapshot: verbatim(snapshot),
@@ -73,6 +69,27 @@ export function formatBlocks(): Record<string, string> {
       samples.map(([shown, value]) => [`\`${shown}\``, `\`${encodeData(value)}\``]),
     ),
   };
+}
+
+/** The small files that begin with `ovid NAME VERSION`. */
+const markedFiles = [
+  "progress",
+  "heard",
+  "founders",
+  "restored",
+  "version",
+  "grid",
+  "owner",
+] as const;
+
+type Versioned = readonly [name: string, version: number];
+
+/** One row for each version, with all the formats that have it in this `place`. */
+function rowsOf(place: string, formats: readonly Versioned[], prefix = ""): string[][] {
+  return Array.from(
+    Map.groupBy(formats, ([, version]) => version),
+    ([version, alike]) => [prefix + alike.map(([name]) => name).join(", "), `${version}`, place],
+  );
 }
 
 const samples: readonly (readonly [shown: string, value: Data])[] = [
