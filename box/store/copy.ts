@@ -33,7 +33,7 @@ import { loadCommitParts, openToWrite, openWithoutJournal } from "./sqlite.ts";
 const batchLength = 500_000;
 
 /** How much of a copy is synced at once. One long sync would delay the boxes that use the same disk. */
-export const syncLength = 8_000_000;
+export const syncLength = 2_000_000;
 
 /** Writes a new store from changes of rows, in any order. */
 export class StoreCopy implements Disposable {
