@@ -92,7 +92,7 @@ const sliceGrowth = 4;
 const pacing = { lengthMin: 40_000, loadMax: 0.1, share: 1 / 4, restMs: 1 };
 
 /** From this load on, the next flush is near, and the running one is written at full speed. */
-const hurryLoad = 1 / 2;
+export const hurryLoad = 1 / 2;
 
 /** Each time this many characters go into a flush, the next idle flush waits another `idleMs`. */
 const idleLength = 1_000_000;
