@@ -9,7 +9,6 @@ import { resetElectionTimer } from "../group/leader/election_timeout.ts";
 import { leaseStamp, promisedMs, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, othersOf } from "../group/step.ts";
-import { decideDeferral, newDeferredSends, noteQuorum } from "../group/leader/deferred_sends.ts";
 import { accept, answerP1a, endGrant } from "./acceptor.ts";
 import {
   announce,
@@ -27,7 +26,6 @@ import {
 import { beginLearning } from "./learn.ts";
 import type { Paxos, SlotValue } from "./protocol.ts";
 import type { Commander, Leader, PaxosState, Scout } from "./state.ts";
-import { deferP2a, sendDeferred } from "./deferred_sends.ts";
 
 /** Tries to lead, with a ballot later than all that this member knows. */
 export function startScout(step: PaxosStep): void {
@@ -68,7 +66,6 @@ function newLeader(ballot: Leader["ballot"], scout: Scout): Leader {
     adoptedTop: 0,
     next: 0,
     announced: 0,
-    thrift: newDeferredSends(),
     learned: new Map(),
   };
 }
@@ -200,41 +197,28 @@ function maySend({ state, ctx, rules }: PaxosStep, leader: Leader): boolean {
   return false;
 }
 
-interface Proposal {
-  readonly value: SlotValue;
-  /** Whether the slower acceptors can wait for the value. */
-  readonly defers?: boolean;
-}
-
 /** What to propose in the next slot; undefined if nothing is to be proposed. */
-function nextProposal(step: PaxosStep, leader: Leader): Proposal | undefined {
+function nextProposal(step: PaxosStep, leader: Leader): SlotValue | undefined {
   const { state, ctx } = step;
   const slot = leader.next;
   // Section 2.2, pmax. A gap between adopted slots gets an empty value, or the slots after it could never be executed.
-  if (slot <= leader.adoptedTop) return { value: leader.adopted.get(slot) ?? [] };
+  if (slot <= leader.adoptedTop) return leader.adopted.get(slot) ?? [];
   if (state.queue.length > 0 && leader.commanders.size < ctx.attrs.batch.prepares) {
-    if (!state.skipped.has(slot)) {
-      return { defers: decideDeferral(step, leader.thrift), value: takeBatch(step) };
-    }
+    if (!state.skipped.has(slot)) return takeBatch(step);
     // The queued command gets the next slot. This one needs an empty value, or later slots could never be executed.
     ctx.note("paxos.skipped", { slot });
-    return { value: [] };
+    return [];
   }
   // A reconfiguration takes effect only when all slots before it are decided. If no requests come, empty values fill
   // them.
-  return applicationOf(step).next !== null && state.queue.length === 0 ? { value: [] } : undefined;
+  return applicationOf(step).next !== null && state.queue.length === 0 ? [] : undefined;
 }
 
-function command(step: PaxosStep, leader: Leader, slot: number, { value, defers }: Proposal): void {
+function command(step: PaxosStep, leader: Leader, slot: number, value: SlotValue): void {
   const commander: Commander = { ...newPoll(step), value, chosen: false };
   leader.commanders.set(slot, commander);
   leader.adopted.delete(slot);
-  if (defers) deferP2a(step, leader, p2aOf(step, leader, slot, value));
-  else sendDeferred(step);
-  for (const acceptor of commander.acceptors) {
-    if (defers && leader.thrift.slower.includes(acceptor)) commander.asked.add(acceptor);
-    else askToAccept(step, leader, slot, commander, acceptor);
-  }
+  for (const acceptor of commander.acceptors) askToAccept(step, leader, slot, commander, acceptor);
 }
 
 function askToAccept(
@@ -270,7 +254,6 @@ export function resendP2a(step: PaxosStep, leader: Leader): void {
       step.ctx.now < commander.askedAt + bulkDelayMs(roughLength(commander.value))
     ) continue;
     if (!takeRepeat(step, commander)) continue;
-    sendDeferred(step);
     for (const acceptor of commander.acceptors) {
       if (!commander.answered.has(acceptor)) askToAccept(step, leader, slot, commander, acceptor);
     }
@@ -297,7 +280,6 @@ function takeP2b(step: PaxosStep, slot: number, from: AgentId): void {
   commander.answered.add(from);
   if (!hasQuorum(step, commander)) return;
   commander.chosen = true;
-  noteQuorum(step, leader.thrift, (acceptor) => commander.answered.has(acceptor));
   decide(step, leader);
 }
 

@@ -15,7 +15,6 @@ import type { SystemContext } from "../../core/host/system_agent.ts";
 
 /** The timers of a member. */
 export const paxosTimers = [
-  "deferred",
   "heartbeat",
   "patience",
   "resend",
@@ -137,5 +136,4 @@ export function resign(step: PaxosStep): void {
   state.grants.clear();
   dropRequests(step);
   ctx.clearTimer("heartbeat");
-  ctx.clearTimer("deferred");
 }

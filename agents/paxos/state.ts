@@ -13,7 +13,6 @@ import {
   type GroupVolatile,
   newGroupVolatile,
 } from "../group/step.ts";
-import type { DeferredSends } from "../group/leader/deferred_sends.ts";
 import {
   type Ballot,
   ballotSchema,
@@ -152,8 +151,6 @@ export interface Leader {
   next: number;
   /** The last decided slot, as the last ping announced it. */
   announced: number;
-  /** The p2a messages that the slower acceptors get later (thrifty replication). */
-  readonly thrift: DeferredSends<Paxos<"p2a">[]>;
   /** The last decided slot of each other member, as its last pong has said. Only metrics use it. */
   readonly learned: Map<AgentId, number>;
 }

@@ -308,7 +308,7 @@ slow.test("vr_replica: random faults lose nothing, and do not stop the group", (
   for (let seed = first; seed < first + BigInt(runs); seed++) runSeed(seed);
 });
 
-slow.test("vr_replica: nor do they while one quick client makes the primary thrifty", () => {
+slow.test("vr_replica: nor do they with one quick client", () => {
   for (let seed = first; seed < first + BigInt(Math.ceil(runs / 4)); seed++) {
     runSeed(seed, {
       replicas: seed % 2n === 0n ? 5 : 3,

@@ -33,7 +33,6 @@ import { type VrRules, vrRules } from "./rules.ts";
 import { checkReplica, entryAt, newDurable, newVolatile, opNumber, recordSchema } from "./state.ts";
 import { askForEpoch, askForState, catchUp, onFetch, onGetState } from "./state_transfer.ts";
 import { isActingPrimary, primaryOf, sendToOthers, stampOf, type VrStep } from "./status.ts";
-import { sendDeferred } from "./deferred_sends.ts";
 import {
   onDoViewChange,
   onLead,
@@ -89,10 +88,7 @@ const vr: ConsensusProtocol<VrStep> = {
   followEpoch: askForEpoch,
   catchUp,
   lead: onLead,
-  handOver(step, successor) {
-    sendDeferred(step);
-    startViewOf(step, successor);
-  },
+  handOver: startViewOf,
   settle(step) {
     advance(step);
     if (step.state.held.size === 0) return;
@@ -124,7 +120,6 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
     protocol: vrProtocol,
     timers: [
       "prepare",
-      "deferred",
       "execute",
       "heartbeat",
       "patience",
@@ -168,7 +163,6 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
     },
     onTimer: {
       prepare: (state, ctx) => onPauseEnd(stepOf(state, ctx)),
-      deferred: (state, ctx) => sendDeferred(stepOf(state, ctx)),
       execute: alone(onExecute),
       heartbeat: (state, ctx) => onHeartbeat(stepOf(state, ctx)),
       patience: alone(onElectionTimer),

@@ -21,7 +21,6 @@ import {
   type GroupVolatile,
   newGroupVolatile,
 } from "../group/step.ts";
-import { type DeferredSends, newDeferredSends } from "../group/leader/deferred_sends.ts";
 
 /** The replicated state: the same log gives the same state on every replica. */
 export interface VrApplication extends GroupApplication {
@@ -166,8 +165,6 @@ export interface VrVolatile extends GroupVolatile<VrApplication> {
   batches: number[];
   /** Whether a next PREPARE must wait for its own step. Then the timer for it is armed: only at a primary. */
   pausing: boolean;
-  /** The entries that the slower backups get later (thrifty replication). */
-  thrift: DeferredSends<{ readonly after: number; readonly entries: DeepReadonly<VrEntry>[] }>;
   /** The op-number up to which each other replica holds the log of this view: only at a primary. */
   readonly acknowledged: Map<AgentId, number>;
   /** View changes since the last view that lasted. */
@@ -201,7 +198,6 @@ export function newVolatile(): VrVolatile {
     toExecute: 0,
     batches: [],
     pausing: false,
-    thrift: newDeferredSends(),
     acknowledged: new Map(),
     attempts: 0,
     startViewChanges: new Set(),
@@ -259,11 +255,6 @@ export function checkReplica(state: ReplicaState): void {
   assert(state.commit <= opNumber(durable), "what is committed is in the log");
   assert(application.sessions.size <= sessionsMax, "the client table has its limit");
   assert(state.pending.size <= waitingMax, "not too many requests are under way");
-  if (state.thrift.deferred !== undefined) {
-    const { after, entries } = state.thrift.deferred;
-    assert(state.status === "normal", "deferred entries end with their view");
-    assert(after + entries.length === opNumber(durable), "deferred entries are the end of the log");
-  }
   if (state.status === "normal") {
     assert(durable.complete, "who takes part has what the epoch before has committed");
     assert(durable.lastNormal === state.view, "who takes part in a view has its log");

@@ -9,7 +9,6 @@ import { resetElectionTimer } from "../group/leader/election_timeout.ts";
 import { dropRequests } from "../group/requests.ts";
 import { type GroupStep, othersOf } from "../group/step.ts";
 import { partLengthOf } from "../group/supply.ts";
-import { newDeferredSends } from "../group/leader/deferred_sends.ts";
 import type { Vr, VrProtocol } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
 import { opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
@@ -23,7 +22,6 @@ export type ReplicaContext = SystemContext<
     VrProtocol,
     never,
     | "prepare"
-    | "deferred"
     | "execute"
     | "heartbeat"
     | "patience"
@@ -97,7 +95,6 @@ export function leaveView(step: VrStep, status: Status): void {
   dropRequests(step);
   state.batches = [];
   state.pausing = false;
-  state.thrift = newDeferredSends();
   state.acknowledged.clear();
   state.heard.clear();
   state.grants.clear();
@@ -110,7 +107,6 @@ export function leaveView(step: VrStep, status: Status): void {
   state.viewOp = 0;
   ctx.clearTimer("heartbeat");
   ctx.clearTimer("prepare");
-  ctx.clearTimer("deferred");
   ctx.clearTimer("patience");
   ctx.clearTimer("resend");
 }
