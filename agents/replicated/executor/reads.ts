@@ -83,6 +83,12 @@ export function recordCommit(
   if (commits.length > commitsMax) commits.shift();
 }
 
+/** How many of the agent's writes a read can show without a wait for a commit or a sync. */
+export function durableWritesOf({ state: { phase }, ctx }: ExecutorStep): number {
+  const commits = "reads" in phase ? phase.reads?.commits : undefined;
+  return commits?.findLast(({ boxWrites }) => boxWrites <= ctx.system.syncedWrites)?.writes ?? 0;
+}
+
 /** Makes the next `takeReads` look at all held steps, since they or their conditions have changed. */
 export function reexamine(reads: Reads): void {
   reads.examined = 0;

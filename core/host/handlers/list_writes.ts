@@ -21,12 +21,16 @@
 // 8. Each shard waits for its own part of a list, so the merged page has waited for all of them.
 //
 // A step's records are lost or kept together, so only its first and last state of an entity count.
+//
+// A write is compared only when a list comes before it is durable. Most are durable sooner, and then
+// count as having moved every entity, which delays no list.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
 import { differingFields } from "../index/index_rows.ts";
 import { presentFields } from "../index/present.ts";
+import { Queue } from "../queue.ts";
 import type { ListReads } from "../step.ts";
 import type { AgentData } from "../store/overlay.ts";
 import { RecentWrites } from "./recent_writes.ts";
@@ -38,6 +42,19 @@ interface Agent {
   readonly data: AgentData | undefined;
   readonly definition: AgentDefinition;
 }
+
+/** One entity in one write. */
+interface Change {
+  readonly key: string;
+  /** Its fields before the step, or a copy of the state that gives them. */
+  readonly before: { readonly fields: Fields } | { readonly state: object };
+  /** Its fields after the step, once they are known. */
+  after?: Fields;
+  write: number;
+}
+
+/** The most changes that wait to be compared. More come only if nothing becomes durable. */
+const uncomparedMax = 1024;
 
 /** The keys in `#moves`. Values with the same text, such as 7 and "7", share one. */
 const existenceKey = "exists";
@@ -53,24 +70,27 @@ const valueKey = (field: string, value: IndexValue): string => `value ${field} $
 export class ListWrites {
   readonly #agent: Agent;
   readonly #moves = new RecentWrites();
-  /** The fields that the changed entities had before their step, and those after it if they are known. */
-  readonly #changed = new Map<
-    string,
-    { readonly before: Fields; after?: IndexedFields | undefined }
-  >();
+  readonly #durableWrites: () => number;
+  /** The changes of the running step. */
+  readonly #changed = new Map<string, Change>();
+  /** The changes of earlier steps that `#moves` lacks, oldest first. */
+  readonly #uncompared = new Queue<Change>();
 
-  /** @param writes The agent's latest write so far, which may have moved any entity. */
-  constructor(agent: Agent, writes: number) {
+  /**
+   * @param writes The agent's latest write so far, which may have moved any entity.
+   * @param durableWrites How many writes are durable. A wrong number can only cost time.
+   */
+  constructor(agent: Agent, writes: number, durableWrites: () => number) {
     this.#agent = agent;
     this.#moves.addForAll(writes);
+    this.#durableWrites = durableWrites;
   }
 
   /** Call this before a record is applied to an entity. */
   beforeRecord(key: string): void {
     const known = this.#changed.get(key);
-    if (known !== undefined) return known.after = undefined;
-    const fields = this.#fieldsOf(key);
-    this.#changed.set(key, { before: fields instanceof Error ? fields : fields && copyOf(fields) });
+    if (known !== undefined) known.after = undefined;
+    else this.#changed.set(key, { key, before: this.#captureOf(key), after: undefined, write: 0 });
   }
 
   /** Takes the fields that the check of a step has computed, which saves a call of `index`. */
@@ -81,15 +101,19 @@ export class ListWrites {
 
   /** Call this after a step with records. An entity whose step was rolled back may count as moved. */
   afterStep(write: number): void {
-    for (const [key, { before, after = this.#fieldsOf(key) }] of this.#changed) {
-      this.#addMove(before, after, write);
+    for (const change of this.#changed.values()) {
+      change.after = copyOf(change.after ?? this.#fieldsOf(change.key));
+      change.write = write;
+      this.#uncompared.push(change);
     }
     this.#changed.clear();
+    this.#compareAllBut(uncomparedMax);
   }
 
   /** How many writes must be durable before it may be shown which entities a list has. */
   of({ filter: { conditions, terms }, fields, isOutOfBudget }: ListReads): number {
     if (isOutOfBudget || terms.length > 0) return Infinity;
+    this.#compareAllBut(0);
     const moves = this.#moves;
     let writes = moves.of(existenceKey);
     for (const field of fields) writes = Math.max(writes, moves.of(fieldKey(field)));
@@ -102,6 +126,35 @@ export class ListWrites {
       writes = Math.min(writes, withValue);
     }
     return writes;
+  }
+
+  /** Moves the durable changes into `#moves`, and all others but the latest `count`. */
+  #compareAllBut(count: number): void {
+    const durable = this.#durableWrites();
+    for (let change; (change = this.#uncompared.first) !== undefined; this.#uncompared.shift()) {
+      const { key, before, after, write } = change;
+      if (write <= durable) this.#moves.addForAll(write);
+      else if (this.#uncompared.size <= count) return;
+      else if ("fields" in before) this.#addMove(before.fields, after, write);
+      else {
+        const fields = presentFields({ peek: () => before.state }, this.#agent.definition, key);
+        this.#addMove(fields, after, write);
+      }
+    }
+  }
+
+  /** `ctx.update` replaces whole fields, so a shallow copy keeps a state. `apply` may change any part. */
+  #captureOf(key: string): Change["before"] {
+    const { data, definition } = this.#agent;
+    if (definition.derived?.updates?.hasRecord !== false) {
+      return { fields: copyOf(this.#fieldsOf(key)) };
+    }
+    try {
+      const state = data?.entities.peek(key);
+      return state === undefined ? { fields: undefined } : { state: { ...state } };
+    } catch (cause) {
+      return { fields: new Error("it cannot be loaded", { cause }) };
+    }
   }
 
   #addMove(before: Fields, after: Fields, write: number): void {
@@ -130,7 +183,8 @@ export class ListWrites {
 }
 
 /** The result of `index` may be the state or share its arrays, which records change in place. */
-function copyOf(fields: IndexedFields): IndexedFields {
+function copyOf(fields: Fields): Fields {
+  if (fields === undefined || fields instanceof Error) return fields;
   const copy = { ...fields };
   for (const field in copy) if (Array.isArray(copy[field])) copy[field] = [...copy[field]];
   return copy;

@@ -22,7 +22,13 @@ export function answerQuery(
 ): void {
   const { instance, scope } = step;
   const { unsynced: { synced }, options: { grid } } = effects;
-  if (scope?.listReads) instance.listWrites ??= new ListWrites(instance, instance.writes);
+  if (scope?.listReads) {
+    instance.listWrites ??= new ListWrites(
+      instance,
+      instance.writes,
+      () => durableWritesOf(effects),
+    );
+  }
   // Fast path: if all writes are fsynced, an answer to a client leaves at once anyway. That is not
   // so for a local gateway. Its answer is queued, and would also wait for whatever the agent
   // appends before the delivery.
@@ -39,6 +45,11 @@ export function answerQuery(
   const writes = Math.min(latest, instance.writes);
   effects.sendAfter(writes, () => answerCaller(step, caller, answer), instance);
   effects.readWrites = writes;
+}
+
+/** How many of a host's writes are known to be durable. */
+function durableWritesOf({ options, unsynced: { synced } }: EffectRecorder): number {
+  return options.durableWrites?.() ?? (synced === Infinity ? 0 : synced);
 }
 
 /** The last write that may have changed an answer; undefined if any may have. */

@@ -65,6 +65,11 @@ export class SystemAccess {
     return this.#effects.budget;
   }
 
+  /** See `UnsyncedMail.synced`. */
+  get syncedWrites(): number {
+    return this.#effects.unsynced.synced;
+  }
+
   get peers(): PeerState {
     return this.#effects.options.peers ?? unknownPeers;
   }
