@@ -17,7 +17,7 @@ import {
 } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
 import { type GroupApplication, type GroupStep, type GroupVolatile, logLimit } from "./step.ts";
-import { cutLengths, releaseSupply } from "./supply.ts";
+import { cutLengths, lengthOfEntry, releaseSupply } from "./supply.ts";
 import { type Fetched, fetchedState } from "./transfer.ts";
 import { newestFormat } from "../../core/contract/stored_format.ts";
 
@@ -173,6 +173,22 @@ export function executeOnce(
   // The cast is safe: `outcomeSchema` describes only JSON values.
   rules.remember(sessions, entry, outcome as Json);
   return outcome;
+}
+
+/** The longest proposal, in characters, that counts as a lone write. */
+const loneLengthMax = 2000;
+
+/** The most decided entries that a follower leaves for its next heartbeat. A new leader executes them first. */
+const postponedMax = 32;
+
+/**
+ * Whether a follower that has got `proposed` entries may leave the entries up to `decided` for the
+ * next heartbeat. A replicated agent's lone writes cost less together, and no vote waits for them.
+ */
+export function mayPostponeExecution(step: GroupStep, proposed: unknown, decided: number): boolean {
+  const { machine, consensus } = step;
+  return machine.journal !== undefined && decided - consensus.position(step) <= postponedMax &&
+    lengthOfEntry(machine, proposed) <= loneLengthMax;
 }
 
 /**

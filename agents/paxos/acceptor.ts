@@ -2,6 +2,7 @@
 // them.
 
 import type { AgentId } from "../../core/id.ts";
+import { mayPostponeExecution } from "../group/execute.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
 import { promise as promiseLease, promisedMs } from "../group/lease.ts";
 import { partLengthOf } from "../group/supply.ts";
@@ -108,7 +109,9 @@ export function onP2a(step: PaxosStep, message: Paxos<"p2a">): void {
       ...grant(step, ballot, message),
     });
   }
-  learnUpTo(step, ctx.from, ballot, decided);
+  if (!mayPostponeExecution(step, message.value, decided)) {
+    learnUpTo(step, ctx.from, ballot, decided);
+  }
 }
 
 /** Accepts unless a later ballot was promised. Returns whether it accepted. */
