@@ -30,7 +30,7 @@ function groupWithLaggard(options: GroupOptions = {}) {
 }
 
 verySlow.test("a member that is behind learns under load, from one snapshot and without a new leader", () => {
-  const { group, parts } = groupWithLaggard({ clients: 8, operations: 100_000, thinkMs: 0 });
+  const { group, parts } = groupWithLaggard({ clients: 12, operations: 100_000, thinkMs: 0 });
   const { round } = group.member("r0").ballot;
   const operations = () => group.member("r0").application?.operations ?? 0;
   const before = operations();

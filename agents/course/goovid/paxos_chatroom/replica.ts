@@ -159,7 +159,6 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       },
     },
     onTimer: {
-      deferred: afterTimer(roles.onTimer.deferred),
       heartbeat: afterTimer(roles.onTimer.heartbeat),
       patience: afterTimer(roles.onTimer.patience),
       resend: afterTimer(roles.onTimer.resend),
