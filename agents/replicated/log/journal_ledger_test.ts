@@ -133,8 +133,11 @@ for (const consensus of ["vr", "paxos"]) {
     add("a");
     for (const box of boxes) grid.world.crash(box);
     for (const box of boxes.slice(1)) grid.start(box, counterOf(2), 3000);
-    add("b");
+    // The group upgrades without the first box, which then gets the next request from the log.
+    grid.world.runFor(12_000);
     grid.start(boxes[0], counterOf(), 3000);
+    add("b");
+    grid.world.runFor(100);
     assertMatch(encodeData(journalOf(0).backlog), /ovid\.ledger/);
     grid.withoutStores.clear();
     requireAlike();

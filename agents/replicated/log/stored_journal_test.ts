@@ -235,3 +235,20 @@ function runUpgrade(tills: Tills, seed: bigint): void {
   for (const [key, { sales }] of tills.entities()) assertEquals(sales, known.get(key)?.sales);
   assertEquals(world.failures, []);
 }
+
+for (const consensus of ["vr", "paxos"]) {
+  Deno.test(`${consensus}: followers execute lone writes together, and a new leader has them all`, () => {
+    const tills = new Tills(consensus);
+    tills.sellAt(3);
+    tills.entities();
+    const { leading } = tills;
+    const positions = new Set();
+    for (let count = 0; count < 40; count++) {
+      tills.call("sell", "t0");
+      positions.add(tills.store((leading + 1) % 3).position);
+    }
+    assert(positions.size > 1 && positions.size <= 20, `${positions.size} batches`);
+    tills.world.crash(boxes[leading]);
+    assertEquals(tills.call("look", "t0").sales, 41);
+  });
+}
