@@ -14,6 +14,8 @@ const fields = z.object({
   note: z.string().default(""),
 });
 
+let indexCalls = 0;
+
 const cardWith = (unindexable?: string) =>
   defineAgent({
     type: "card",
@@ -27,6 +29,7 @@ const cardWith = (unindexable?: string) =>
     queries: { get: "found" },
     durable: fields,
     index({ color, rank, tags }) {
+      indexCalls++;
       if (color === unindexable) throw new Error("on purpose");
       return { color, rank, tags };
     },
@@ -67,7 +70,7 @@ function start(options = {}) {
   set("a", { color: "red" });
   set("b", { color: "green" });
   waits({});
-  return { set, setAll, waits, deploy };
+  return { host, set, setAll, waits, deploy };
 }
 
 const red = { where: { color: "red" } };
@@ -169,4 +172,17 @@ Deno.test("under new code, a list waits for the writes of the old code", () => {
   set("b", { note: "new" });
   deploy();
   assertEquals(waits({ ...red, onlyKeys: true }), [3]);
+});
+
+Deno.test("a write that is durable before the next list runs index only for its own check", () => {
+  const { host, set, waits } = start();
+  host.unsynced.release(host.writes);
+  const before = indexCalls;
+  for (let rank = 1; rank <= 10; rank++) {
+    set("a", { rank });
+    host.unsynced.release(host.writes);
+  }
+  assertEquals(indexCalls - before, 10);
+  set("a", { color: "blue" });
+  assertEquals(waits(red, green).map((writes) => writes > host.unsynced.synced), [true, false]);
 });
