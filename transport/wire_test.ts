@@ -7,6 +7,7 @@ import {
   formatFrame,
   type Frame,
   FrameReader,
+  FrameWriter,
   isWebRequest,
   parseFrame,
   validateForeignMail,
@@ -255,4 +256,22 @@ Deno.test("formatFrame: a message named text keeps what a line has no room for",
     const frame = mail("a", "b", { type: "text", ...fields });
     assertEquals(parseFrame(formatFrame(frame, "grid"), "grid"), frame);
   }
+});
+
+Deno.test("FrameWriter writes the lines of formatFrame(), and encodes a repeated message once", () => {
+  let reads = 0;
+  const counted = {
+    type: "prepare",
+    get after() {
+      return ++reads && 7;
+    },
+  };
+  const text = { type: "text", port: 1, text: "a\nb" };
+  const frames = [counted, counted, text, { type: "commit" }].map((message, at) => (
+    { kind: "mail", envelope: { from: "r0", to: `r${at + 1}`, message } }
+  ));
+  const writer = new FrameWriter("grid");
+  const lines = frames.map((frame) => writer.write(frame));
+  assertEquals(reads, 1);
+  assertEquals(lines, frames.map((frame) => formatFrame(frame, "grid")));
 });
