@@ -8,7 +8,7 @@
 
 import { copyData, type Fields, isFields, setProperty } from "../../data/data.ts";
 import { ownValue } from "../../data/record.ts";
-import { unlessThrown } from "../../error.ts";
+import { isStackOverflow } from "../../error.ts";
 import { hasSameEncoding } from "../state/value_type.ts";
 
 /** An old state, and what `upgrade` and the later records of `apply` have made of it. */
@@ -28,7 +28,7 @@ export function withApplied({ old, state }: StateConversion, convert: Convert): 
     if (!Object.hasOwn(old, name) || !hasSameEncoding(old[name], ownValue(before, name))) continue;
     const trial = withFields(old, { [name]: copyData(ownValue(state, name)) });
     // The trial has a value of the new shape, which `upgrade` may refuse.
-    const result = unlessThrown(() => convert(trial));
+    const result = unlessRefused(() => convert(trial));
     if (result && hasSameEncoding(ownValue(result, name), ownValue(state, name))) {
       [old, after] = [trial, result];
     }
@@ -57,7 +57,7 @@ export function afterUpdate(
     }
     for (const other of [state[name], [], {}, new Map(), new Set()]) {
       if (hasSameEncoding(other, fields[source])) continue;
-      const result = unlessThrown(() => converts.update({ ...updated, [source]: other }));
+      const result = unlessRefused(() => converts.update({ ...updated, [source]: other }));
       if (result !== undefined) return !hasSameEncoding(result[name], after[name]);
     }
     return hasSameEncoding(fields[source], after[name]);
@@ -67,6 +67,24 @@ export function afterUpdate(
     .map((name) => [name, ownValue(after, name)]);
   return withFields(merge(before, after, state) as Fields, Object.fromEntries(replaced));
 }
+
+/** How many calls must fit on the stack, for an overflow to be the fault of `upgrade`. About a third of V8's stack. */
+const freeCallsLeast = 4000;
+
+/**
+ * The result of a trial conversion; undefined if `upgrade` refuses it, even by an endless recursion.
+ *
+ * @throws {RangeError} if a handler has left too little of the stack. A replay would have more, and get a result.
+ */
+function unlessRefused(trial: () => Fields): Fields | undefined {
+  try {
+    return trial();
+  } catch (error) {
+    if (isStackOverflow(error)) recurse(freeCallsLeast);
+  }
+}
+
+const recurse = (calls: number): number => calls === 0 ? 0 : 1 + recurse(calls - 1);
 
 /** A copy of a state with these fields. One that is undefined is removed. */
 export function withFields(state: Fields, fields: Fields): Fields {

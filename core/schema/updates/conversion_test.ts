@@ -1,11 +1,12 @@
 // `upgrade` beside `apply`: whatever a snapshot or a store has of the old records, the result is that of the last old state.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { Accounts } from "../../../tests/rigs/stored.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
+import { withApplied } from "./conversion.ts";
 
 const [text, texts] = [z.string().default(""), z.array(z.string()).default([])];
 
@@ -98,4 +99,28 @@ Deno.test("alternating older appends and updates give upgrade() a linear amount 
     return elements;
   };
   assert(elementsFor(1000) < 5 * elementsFor(250));
+});
+
+const applied = { old: { fans: ["ann"] }, state: { fans: ["ann", "bob"], count: 1 } };
+const depthOf = (levels: number) => levels === 0 ? 0 : 1 + depthOf(levels - 1);
+
+Deno.test("a stack that a handler has nearly filled does not change what upgrade() derives", () => {
+  const upgrade = ({ fans }) => ({ fans, count: depthOf(100 * (fans.length - 1)) / 100 + 1 });
+  // Tries at each depth, from the deepest one upwards, until a call returns.
+  const atDeepest = () => {
+    try {
+      return atDeepest();
+    } catch {
+      return withApplied(applied, upgrade);
+    }
+  };
+  const expected = withApplied(applied, upgrade);
+  assertEquals(expected.state, { fans: ["ann", "bob"], count: 2 });
+  assertEquals(atDeepest(), expected);
+});
+
+Deno.test("upgrade() may refuse a value of the new shape by recursing without end", () => {
+  const upgrade = ({ fans }) => ({ fans, count: depthOf(1 - fans.length) + 1 });
+  assertThrows(() => upgrade(applied.state), RangeError);
+  assertEquals(withApplied(applied, upgrade), applied);
 });
