@@ -122,7 +122,7 @@ function firstCaught(
 const canaries: readonly [what: string, breakage: Breakage, twice: string, seed?: number][] = [
   ["an activity started before its sync", { isOnOneBox: true, sendBeforeSync: true }, "charge", 2],
   ["an activity started before its commit", { rules: { mayLeave: () => true } }, "charge", 6],
-  ["an answer forgotten at a failover", { drops: ([kind]) => kind === "served" }, "bill", 1],
+  ["an answer forgotten at a failover", { drops: ([kind]) => kind === "served" }, "bill", 2],
   [
     "an alarm fired twice",
     {
