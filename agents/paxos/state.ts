@@ -21,7 +21,7 @@ import {
   inOrder,
   isSameBallot,
 } from "./ballot.ts";
-import { type Paxos, type PValue, type SlotValue, valueSchema, windowMax } from "./protocol.ts";
+import { type PValue, type SlotValue, valueSchema, windowMax } from "./protocol.ts";
 
 /** The members that decide a range of slots. */
 export interface PaxosConfiguration {

@@ -5,7 +5,7 @@ import type { AgentClient, GobbyClient } from "ovid/client";
 import { z } from "zod";
 import type { default as order, parts } from "./order.ts";
 
-export { type Activities, defineAgent, type FlowOf } from "ovid";
+export { type Activities, type ContextOf, defineAgent, type FlowOf } from "ovid";
 export { AgentClient, OperationError } from "ovid/client";
 export { defineService } from "ovid/grid";
 export { defineInvariant, simulate } from "ovid/sim";
