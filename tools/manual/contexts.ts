@@ -106,7 +106,8 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
       "type ContextOf, z",
       `const entry = z.object({ id: z.string(), done: z.boolean() });
       const state = z.object({ items: z.array(entry), byId: z.record(z.string(), entry) });
-      function add(ctx: ContextOf<{ durable: typeof state }>, durable: z.infer<typeof state>,
+      const parts = { protocol: {}, durable: state };
+      function add(ctx: ContextOf<typeof parts>, durable: z.infer<typeof state>,
         item: z.infer<typeof entry>, id: string) { ${hole} }`,
     ),
     "": inAgent(durable("items: z.array(z.string()).default([])")),
