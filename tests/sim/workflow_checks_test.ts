@@ -35,7 +35,7 @@ Deno.test("canary: a bug deep in a workflow fails the run, and the story tells i
   });
   for (const place of [oneBox, shards]) {
     const { failure, story, message } = await failureOf(gridOf(type, place));
-    assertMatch(failure, /^A workflow gets stuck, in trips ".+": TypeError.* after step 4/);
+    assertMatch(failure, /^A workflow gets stuck, in trips " ?key\d+": TypeError.* after step 4/);
     const told = story.join("\n");
     assertMatch(told, /step 1: run book.*step 3: sleep for 24.0 h.*step 4: await signal decide/s);
     assertMatch(told, /(step 4 \(signal decide\) times out|which no longer leads) => STUCK/);
