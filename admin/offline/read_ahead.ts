@@ -20,7 +20,7 @@ interface Batch {
   hits: number;
 }
 
-/** The same view, which reads ahead while its reads ascend. */
+/** Wraps the view of a store so that it reads ahead while the keys ascend. */
 export function readingAhead(view: StoreView): StoreView {
   const batches = new Map<string, Batch>();
   return {

@@ -52,7 +52,7 @@ export class Matcher {
   readonly unmatched: Set<SetAsideStep>;
   /** The steps that take over an earlier end, by their numbers. */
   readonly earlierEnds = new Map<number, EarlierEnd>();
-  /** Those of them that the code had cancelled, and waits for again. */
+  /** The steps in `earlierEnds` that the code had cancelled, and waits for again. */
   readonly cancelled = new Set<number>();
   /** The unmatched steps that the code may not leave out. */
   readonly #required: Set<SetAsideStep>;

@@ -73,7 +73,7 @@ export function placesOf(
   };
 }
 
-/** The same image, whose stores are read from their spools, or else in batches. */
+/** Wraps an image so that its stores are read from their spools, or else in batches. */
 function readingInBulk(
   image: DurableImage,
   { journal }: StoredBox,
