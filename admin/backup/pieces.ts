@@ -1,5 +1,15 @@
 // The files of a continuous backup. A chain is a folder with a full copy and its increments, in numbered pieces. A piece
-// that ends a point has its time in its name, and the point needs all pieces up to that one. docs/reference/formats.md has the format.
+// that ends a point has its time in its name, and the point needs all pieces up to that one.
+//
+// A piece is a gzip file. Its first line is JSON, with `chain`, `number`, the fields of `PieceContent`, and in `lengths`
+// an id and a number of bytes for each part that follows. A point consists of the parts with its ids in all pieces up to
+// its own, except the skipped ones.
+//
+// - The parts of a file are its content.
+// - The parts of a store are lines with a table, a key and a value between tabs. A later line replaces the row, or
+//   deletes it if it has no value.
+// - A value that begins with `!lost` marks a row that no box could read, and the point lists it as `lost`. In a
+//   replica's store, a lost entity is `{"version":N,"lost":true}`, and other lost rows are absent.
 
 import { join } from "@std/path";
 import { promisify } from "node:util";
