@@ -7,10 +7,9 @@ export function alertBlocks(): Record<string, string> {
   const rows = alertRules(realDurations).map((rule) => [
     `[${rule.name}](../${rule.page})`,
     rule.severity,
-    realDurations.range(rule.minutes),
     rule.summary.replaceAll(/\{(\w+)\}/g, (_, label) => label.toUpperCase()),
   ]);
-  const head = ["alert", "severity", "after", "meaning"];
+  const head = ["alert", "severity", "meaning"];
   const lines = [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
   return { alerts: lines.join("\n") };
 }

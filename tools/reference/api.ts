@@ -81,18 +81,22 @@ async function exportsOf(module: string): Promise<Map<string, ts.Statement>> {
 }
 
 function sectionOf(name: string, declaration: ts.Statement): string {
+  // An error's `name` is that of its class.
+  const hidden = name.endsWith("Error") ? /^(#|"~|name$)/ : /^(#|"~)/;
   const members = membersOf(declaration).filter(isOffered).filter((member) =>
-    !/^(#|"~)/.test(member.name?.getText() ?? "")
+    !hidden.test(member.name?.getText() ?? "")
   );
-  const isLong = (member: ts.Node) => commentOf(member).includes("```");
   const items = members.map((member) => {
-    const comment = isLong(member)
-      ? commentOf(member).replaceAll("\n", "\n  ")
-      : oneLine(commentOf(member));
+    const text = textOf(member);
+    const comment = text.includes("```") ? text.replaceAll("\n", "\n  ") : oneLine(text);
     return `- \`${signatureOf(member)}\`\\\n  ${comment}`;
   });
-  return [`## ${name}`, headOf(declaration), commentOf(declaration), items.join("\n")].join("\n\n");
+  return [`## ${name}`, headOf(declaration), textOf(declaration), items.join("\n")].join("\n\n");
 }
+
+/** A comment without the examples that are whole programs. The guide has such programs, and an editor shows these. */
+const textOf = (node: ts.Node): string =>
+  commentOf(node, (text) => text.replaceAll(/^@example.*\n+```ts\n[^]*?^```$/gm, ""));
 
 /** The members of a class or an interface, or of the object types in a type alias. A parameter can be a member. */
 function membersOf(node: ts.Node): readonly ts.NamedDeclaration[] {
@@ -113,9 +117,9 @@ function headOf(node: ts.Statement): string {
   if (ts.isTypeAliasDeclaration(node)) {
     const parts = ts.isIntersectionTypeNode(node.type) ? node.type.types : [];
     const bases = parts.filter(ts.isTypeReferenceNode).map(codeOf).join(", ");
-    return ts.isUnionTypeNode(node.type)
-      ? `\`${codeOf(node.type)}\``
-      : bases && `\`extends ${bases}\``;
+    if (!ts.isUnionTypeNode(node.type)) return bases && `\`extends ${bases}\``;
+    // The page explains each code, so it needs no list of them.
+    return node.name.text.endsWith("Code") ? "" : `\`${codeOf(node.type)}\``;
   }
   const clauses = ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)
     ? node.heritageClauses
@@ -140,7 +144,8 @@ function signatureOf(
   const parameters = ts.isFunctionLike(node) && !ts.isGetAccessor(node)
     ? `(${node.parameters.map(signatureOf).join(", ")})`
     : "";
-  const type = node.type === undefined ? "" : `: ${codeOf(node.type)}`;
+  const written = node.type === undefined ? "" : `: ${codeOf(node.type)}`;
+  const type = isOptional ? written.replace(/ \| undefined$/, "") : written;
   return `${rest}${name}${isOptional ? "?" : ""}${parameters}${
     type.length > typeLengthMax ? "" : type
   }`;

@@ -40,7 +40,7 @@ export function sharedFlags(all: readonly Pick<Command, "flags">[]): Map<string,
   return new Map([...shared].toSorted(([a], [b]) => a < b ? -1 : 1));
 }
 
-/** The help of a command, with only the names of its shared flags in place of `--help`. */
+/** The help of a command without its examples, and with only the names of its shared flags in place of `--help`. */
 export function shortHelpOf(
   command: Command,
   summary: string,
@@ -52,5 +52,6 @@ export function shortHelpOf(
   const names = entries.filter(isShared).map(([flag]) => flag.split(" ")[0]);
   return helpOf({ ...command, flags, hasDefaultGrid: false }, summary)
     .replace(/^ {2}--help .*\n/m, names.length > 0 ? `Shared flags: ${names.join(", ")}\n` : "")
-    .replace(/^Flags:\n(?! )\n?/m, "");
+    .replace(/^Flags:\n(?! )\n?/m, "")
+    .replace(/^Examples:$.*/ms, "");
 }

@@ -21,13 +21,13 @@ export const isOffered = (node: ts.Node): boolean =>
 /**
  * The doc comment of a declaration, with a paragraph for each tag.
  *
+ * @param edit Changes the text while it still has its tags.
  * @throws {Error} if it has none.
  */
-export function commentOf(node: ts.Node): string {
+export function commentOf(node: ts.Node, edit = (text: string): string => text): string {
   const comment = rawCommentOf(node);
   if (comment === undefined) throw new Error(`Cannot document ${node.getText()}: no comment`);
-  return comment
-    .replaceAll(/^\/\*\* ?|\*\/$|^ *\*(?!\/) ?/gm, "")
+  return edit(comment.replaceAll(/^\/\*\* ?|\*\/$|^ *\*(?!\/) ?/gm, ""))
     .replaceAll(/\{@link(?:code)? ([^}]+)\}/g, "`$1`")
     .replaceAll(/^@example *(.*)/gm, "\n$1\n")
     .replaceAll(/^@(?:param|typeParam) (\w+)/gm, "\n`$1`:")
