@@ -176,3 +176,19 @@ Deno.test("without leases, even the only replica of a group logs its reads", () 
   agent.deliver("c", { ...request("c", 1, get), session: 1 });
   assertEquals(opOf(agent), 2);
 });
+
+Deno.test("commitTo() executes in one step no more than a message of partLength carries", () => {
+  const agent = replica("r1", { ...patient, partLength: 100 });
+  agent.deliver("r0", prepare(openings(8), { commit: 8 }));
+  assertEquals(stateOf(agent).commit, 2);
+  agent.advance(1);
+  assertEquals(stateOf(agent).commit, 8);
+});
+
+Deno.test("commitTo() makes no checkpoint before the log of a new view is executed", () => {
+  const agent = replica("r2", { ...patient, partLength: 100, checkpointOperations: 1 });
+  agent.deliver("r1", says.startView(1, { op: 8, entries: openings(8), commit: 8 }));
+  assertEquals([stateOf(agent).commit, stateOf(agent).durable.checkpoint.op], [2, 0]);
+  agent.advance(1);
+  assertEquals([stateOf(agent).commit, stateOf(agent).durable.checkpoint.op], [8, 8]);
+});

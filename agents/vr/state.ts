@@ -181,7 +181,7 @@ export interface VrVolatile extends GroupVolatile<VrApplication> {
    * may not hear, wants a later view.
    */
   promisesAgainAt: number;
-  /** The op-number of the log with which the view began: only at a primary. */
+  /** The op-number of the log with which this replica entered its view. */
   viewOp: number;
 }
 

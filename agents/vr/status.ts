@@ -115,6 +115,7 @@ export function leaveView(step: VrStep, status: Status): void {
 export function enterNormal(step: VrStep): void {
   const { state, ctx } = step;
   leaveView(step, "normal");
+  state.viewOp = opNumber(state.durable);
   if (isActingPrimary(step)) beginPrimacy(step);
   resetElectionTimer(step);
   ctx.note("vr.normal", {
@@ -128,7 +129,6 @@ export function enterNormal(step: VrStep): void {
 function beginPrimacy(step: VrStep): void {
   const { state, ctx } = step;
   const { durable } = state;
-  state.viewOp = opNumber(durable);
   // Section 4.2, step 5: a request that is in the log but not executed yet must not be logged again.
   for (const { client, session, request } of durable.log.slice(state.commit - durable.base)) {
     state.pending.set(client, { session, request });

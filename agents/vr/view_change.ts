@@ -6,6 +6,7 @@ import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { executeFrom } from "../group/execute.ts";
 import {
+  electionTimeoutOf,
   hearThroughOther,
   preVoteOf,
   resetElectionTimer,
@@ -74,10 +75,19 @@ export function onLead(step: VrStep): void {
   const isFromBackup = isMember(step, ctx.from);
   if (isActingPrimary(step)) {
     if (isFromBackup) startViewOf(step, ctx.from);
-  } else if (!isFromBackup) {
+  } else if (!isFromBackup && !isViewStarting(step)) {
     if (promisedMs(step) === 0) standForPrimary(step);
     else ctx.sendTo(primaryOf(step), { type: "lead" });
   }
+}
+
+/**
+ * Whether this backup hears its primary, and has yet to execute the log with which the view began. After a restart
+ * that can take seconds, in which no replica can serve, so another view would only add to the wait.
+ */
+function isViewStarting(step: VrStep): boolean {
+  const { state, ctx } = step;
+  return state.commit < state.viewOp && ctx.now < state.heardAt + electionTimeoutOf(step);
 }
 
 /** Tries to become the primary. */

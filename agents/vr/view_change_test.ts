@@ -358,6 +358,26 @@ Deno.test("onLead() moves the primary, if need be by asking the one that holds t
   assertEquals(said(behind), []);
 });
 
+Deno.test("onLead() leaves a primary alone that still executes the log of its view", () => {
+  const entered = () => {
+    const agent = replica("r2");
+    agent.deliver("r1", startView(1, { op: 4, entries: openings(4), commit: 1 }));
+    return agent;
+  };
+  const stands = (agent: Replica) => {
+    agent.take();
+    agent.deliver("d", { type: "lead" });
+    return said(agent).some((text) => text.includes("startViewChange"));
+  };
+  const agent = entered();
+  assertEquals(stands(agent), false);
+  agent.deliver("r1", says.commit(4, { view: 1, commit: 4 }));
+  assertEquals(stands(agent), true);
+  const cutOff = entered();
+  cutOff.advance(5000);
+  assertEquals(stands(cutOff), true, "a primary that has fallen silent gets no more time");
+});
+
 Deno.test("a replica that may not vote yet stops renewing its promise for a while", () => {
   const agent = replica("r1", { ...patient, leaseMs: 200 });
   const lease = { start: 1, sentAt: 0 };
