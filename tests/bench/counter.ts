@@ -62,18 +62,18 @@ const redis = (name: string, enableAutoPipelining: boolean): BenchContender<Add>
 });
 
 const restate: BenchContender<Add> = {
-  name: "restate1",
-  title: "Restate, one node, with a virtual object",
+  name: "restate3",
+  title: "Restate, three nodes, with a virtual object",
   needs: restateNeeds,
   async start(site) {
-    const { call } = await startRestate(site);
+    const { call } = await startRestate(site, 3);
     return (key) => call({ service: "counters", handler: "increment", key });
   },
 };
 
 const restateIngress: BenchContender<Add> = {
   name: "restate-http",
-  title: "the same, called by plain HTTP",
+  title: "Restate, one node, called by plain HTTP",
   needs: restateNeeds,
   async start(site) {
     const http = new HttpLoad((await startRestate(site)).ingress);
@@ -102,7 +102,7 @@ export const benchmark: Benchmark<Add> = {
     ovid(1, ["redis", "redis-pipelined"]),
     redis("redis", false),
     redis("redis-pipelined", true),
-    ovid(3, ["restate1"]),
+    ovid(3, ["restate3"]),
     restate,
     gateway,
     restateIngress,

@@ -21,7 +21,7 @@ const ovid = (copies: number): BenchContender<Engine> => ({
   name: `ovid${copies}`,
   title: `Ovid, copies: ${copies}`,
   needs: { ovid: true },
-  peers: [`dbos${copies}`, "restate1"],
+  peers: [`dbos${copies}`, `restate${copies}`],
   async start(site) {
     const flows = { type: "./workflow.ts", activities: "./steps.ts", ...site.entry };
     const boxes = new BenchBoxes(site, site.takeAddresses(copies), { flows }).startNew();
@@ -59,16 +59,16 @@ const dbos = (copies: number): BenchContender<Engine> => ({
   },
 });
 
-const restate: BenchContender<Engine> = {
-  name: "restate1",
-  title: "Restate, one node",
+const restate = (nodes: number): BenchContender<Engine> => ({
+  name: `restate${nodes}`,
+  title: `Restate, nodes: ${nodes}`,
   needs: restateNeeds,
   async start(site) {
-    const { call } = await startRestate(site);
+    const { call } = await startRestate(site, nodes);
     // One call, where submitting the workflow and attaching to it would take two.
     return { run: (key, parameter) => call({ service: "flow", handler: "run", key, parameter }) };
   },
-};
+});
 
 const saturated: BenchRow<Engine> = {
   name: "run",
@@ -89,6 +89,6 @@ export const benchmark: Benchmark<Engine> = {
   summary: "Workflows of three durable steps, beside DBOS and Restate",
   runtime: "node",
   rounds: 1,
-  contenders: [ovid(1), dbos(1), restate, ovid(3), dbos(3)],
+  contenders: [ovid(1), dbos(1), restate(1), ovid(3), dbos(3), restate(3)],
   rows: [saturated],
 };
