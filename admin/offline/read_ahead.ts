@@ -1,6 +1,7 @@
 // Reads a store in batches for code that asks for one row after the other. A command that goes through
 // all entities then costs a bulk scan, and still gets the error of each damaged row alone.
 
+import { countBefore } from "../../core/data/binary_search.ts";
 import {
   isStoreError,
   type StoredRow,
@@ -47,23 +48,15 @@ const beyond = Symbol("the key is outside of the batch");
 function valueIn(batch: Batch, key: string): string | null | undefined | typeof beyond {
   const { rows, from } = batch;
   if (rows[batch.at]?.[0] !== key) {
-    const at = rows[batch.at + 1]?.[0] === key ? batch.at + 1 : firstNotBelow(rows, key);
+    const at = rows[batch.at + 1]?.[0] === key
+      ? batch.at + 1
+      : countBefore(rows.length, (index) => (rows[index]?.[0] ?? "") < key);
     if (at === rows.length || (at === 0 && key < from)) return beyond;
     batch.at = at;
     batch.hits++;
   }
   const row = rows[batch.at];
   return row?.[0] === key ? row[1] : undefined;
-}
-
-function firstNotBelow(rows: readonly StoredRow[], key: string): number {
-  let low = 0;
-  for (let high = rows.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if ((rows[middle]?.[0] ?? "") < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** With a `count` of 0, at the end of the table or near damage, the batch says to read the row alone. */

@@ -15,7 +15,7 @@ import {
   lostKeyOf,
   type LostRow,
 } from "../../core/host/store/lost_rows.ts";
-import { metaKey, readMeta } from "../../core/host/store/meta.ts";
+import { metaKey, readMeta, recordsDamage } from "../../core/host/store/meta.ts";
 import { keysIn, type RowChange, storeError, type Table, tables } from "../../core/store.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { exists } from "../if_there.ts";
@@ -99,7 +99,7 @@ export class StoreCopy implements Disposable {
     this.#store.written();
     // A replica's metadata may still record damage although no row is lost, if another replica has
     // supplied the lost entities. That note must be removed too.
-    if (this.#lost.size > 0 || this.#store.get("meta", metaKey)?.includes('"damage":"')) {
+    if (this.#lost.size > 0 || recordsDamage(this.#store.get("meta", metaKey))) {
       settleLosses(this.#store, [...this.#lost.values()]);
     }
     this.#store.close();

@@ -1,9 +1,10 @@
 // Keeps the rows of a store in a temporary file, as its box has sent them. A scan's entities arrive in order, so they can
 // be found there again, which saves writing and reading a database. Each block is checked against its CRC-32 when read.
 
+import { countBefore } from "../../../core/data/binary_search.ts";
 import { assert } from "../../../core/error.ts";
 import { Rows } from "../../../core/host/rows/rows.ts";
-import { metaKey } from "../../../core/host/store/meta.ts";
+import { metaKey, recordsDamage } from "../../../core/host/store/meta.ts";
 import {
   type RowChange,
   rowsOneByOne,
@@ -144,13 +145,9 @@ export class Spool implements Disposable {
 
   /** The index of the last scanned block that begins at or before a key, or else 0. */
   #indexOf(key: string): number {
-    let low = 0;
-    for (let high = this.#scanned.length; high - low > 1;) {
-      const middle = (low + high) >>> 1;
-      if ((this.#scanned[middle]?.first ?? "") <= key) low = middle;
-      else high = middle;
-    }
-    return low;
+    const blocks = this.#scanned;
+    const begun = countBefore(blocks.length, (index) => (blocks[index]?.first ?? "") <= key);
+    return Math.max(0, begun - 1);
   }
 
   #entitiesOf(block: Block): ReadonlyMap<string, string> {
@@ -189,7 +186,7 @@ export class Spool implements Disposable {
 
 function showsDamage(change: RowChange): boolean {
   const [table, key, value] = change;
-  return isLoss(change) || (table === "meta" && key === metaKey && !!value?.includes('"damage":"'));
+  return isLoss(change) || (table === "meta" && key === metaKey && recordsDamage(value));
 }
 
 /** The end of the last line within the first `bytes`, or else of the first line. */

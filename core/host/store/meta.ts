@@ -80,6 +80,11 @@ export interface RowVersions {
 
 export const metaKey = "state";
 
+/** Whether the text of a metadata row has `damage`. The row is not decoded, since it may be damaged itself. */
+export function recordsDamage(text: string | null | undefined): boolean {
+  return text?.includes('"damage":"') ?? false;
+}
+
 /**
  * Reads and validates a store's metadata.
  *
