@@ -38,9 +38,7 @@ export const command: Command = {
   scale       messages a second for 1, 10 and 100 agents a box, and for 2, 4, 8 and 16 boxes
 
 Without NAME, all but the last are measured. Each is compared with a ceiling: a program of bare sockets that does only
-the necessary work. Both are put under load in turn, and the result is their ratio within a round, since other work on
-the machine slows both. If the ceiling (for puts, the disk) reaches less than half of its speed on an idle machine with
-two cores, the figures mean nothing, and the verdict is "void".
+the necessary work. The result is the ratio of the two. On a machine that is too busy, the verdict is "void".
 
 Exit codes: 0 all goals are met, 1 a goal is missed or a result is void, 2 wrong usage.`,
   words: names,

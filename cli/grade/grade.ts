@@ -62,19 +62,13 @@ draw further scripts from seeds.
 Exit code 0 only if all pass, 1 if one fails or no test is found, 2 if a file cannot be read or written, and 4 if a test
 could not be graded through no fault of the servers.
 
-Tests run side by side, and are reported in the order of their names. One that does not pass beside others runs again
-alone, and only that verdict counts. With --process they run one at a time, since such servers have fixed ports and
-share a folder. On a busy machine fewer tests run at once, unless you give --jobs, and time limits leave out the time in
-which servers waited for a processor. A test that the load may have failed runs again, or is not graded.
+Tests run side by side, except with --process, whose servers have fixed ports and share a folder. A script that fails
+runs again, alone, and only that verdict counts. Time limits leave out the time in which servers waited for a processor.
 
 With --agents, the tests are the grid files below DIR that have a "simulation". Ovid lays the files beside each over a
 copy of FOLDER, which has the agents, and runs it there as ovid sim does. points.json may say how many "runs" (default 100).
-A simulation that finds a mistake does not run again, since its seeds decide the result.
 
-With --process, a test that fails is run again with the pauses of the original master, 3 s after each start and 1 s
-after each crash. Only the second verdict counts. After each test ./stopall in the servers' folder is run, so that it
-can remove files; it cannot see or kill processes. Without --process, the servers are Ovid's own, which forget their
-messages in a crash.
+Without --process or --agents, the servers are Ovid's own, which forget their messages in a crash.
 
 Scripts of later labs are recognised by their commands and by the scripts beside them:
 ${labs.map(({ title }) => title).join(", ")}.`,

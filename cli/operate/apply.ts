@@ -23,9 +23,8 @@ export const command: Command = {
   synopsis: "[OLD_GRID] GRID",
   doc:
     `Compares the file GRID with the grid that runs. It prints the difference as a plan, rehearses the change in the
-simulator if GRID has a "simulation", asks, and carries it out while the grid serves. It can add and remove agents and
-boxes, change routes and attrs, give an agent or Gobby other boxes, move an agent with its data, and change the number of
-shards. Any other difference is refused before the first step, with the way to do it offline.
+simulator if GRID has a "simulation", asks, and carries it out while the grid serves.
+A difference that it cannot apply is refused before the first step, with the way to do it offline.
 It starts no box: it says which ones to start, and waits for them. Only ovid box GRID starts its own local ones.
 A majority of the old boxes must be up. Once they have agreed on the change, they finish it without this command. Run it
 again to follow the same change to its end. Exits with 0 if the grid is GRID afterwards.

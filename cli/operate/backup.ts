@@ -17,8 +17,8 @@ export const command: Command = {
   synopsis: "GRID FOLDER",
   doc:
     `Writes the data of the grid, as of one moment, to the new folder FOLDER. It needs a majority of each group, and each box
-with data that have no replicas. They stop writing to their disks for some milliseconds. The backup has everything that
-the grid had acknowledged when you called this, except the files that agents write for people.
+with data that have no replicas. The backup has everything that the grid had acknowledged when you called this, except
+the files that agents write for people.
 With --every it runs until it is stopped, and adds a point with what is new each time. It waits for boxes that are down,
 and goes on in its FOLDER when you start it again. A TIME is milliseconds, or has a unit, as in 10s, 5m, 12h or 7d.
 Exit code 1 if the backup is incomplete, because the grid has lost data.

@@ -17,8 +17,7 @@ export const command: Command = {
   doc:
     `Removes all that was deleted or overwritten before the call from the journals, snapshots, logs and stores of all boxes,
 and gives the room back. The service goes on meanwhile. A box needs room for a copy of its largest store. Gobby drops its
-history of events. It erases the activities of a deleted entity that have given up, unless the deleting step began them,
-or the key is in use again. It lists what it has erased, and what has to stay, such as remembered answers and pending work.
+history of events. It lists what it has erased, and what has to stay, such as remembered answers and pending work.
 It exits with 1 if it could not compact something, such as a box that is down. You can interrupt it, and run it again.
 With certificates, the client must have the right to control.`,
   operands: [1, 1],

@@ -16,8 +16,7 @@ export const command: Command = {
     `FOLDER is what ovid backup wrote, or a copy of the data of a grid that was stopped. Agents get their data by their names,
 so boxes may have other addresses than before, and agents another number of "boxes". No box may have data yet, on any
 machine. Afterwards start all boxes, without --new. If they are on several machines, run this once, and copy to each
-machine the folders of its boxes. Gobby begins a new store with the old keys: all sessions have ended, and revisions and
-lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas, and
+machine the folders of its boxes. FOLDER must have the data of a majority of each group of replicas, and
 those of each agent without replicas. Exit code 1 if the restored data still have lost rows.
 No activity starts until you run ovid release GRID, so a copy touches nothing real. Work that was pending then runs again.`,
   operands: [2, 2],

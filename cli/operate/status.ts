@@ -58,23 +58,15 @@ export const command: Command = {
   doc:
     `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked, every group can serve and no
 handler keeps throwing, and with 1 otherwise. A box that does not answer within ${answerS} s counts as down.
-An agent with boxes has one row, or one for each shard: where it runs, what it says of itself, and which of its replicas
-are down, behind or stand by. For other replicas it shows the leader, and how many operations each is behind.
-It names the boxes that an upgrade waits for, and exits with 1 if the states of two replicas differ. It counts the
-activities, durable questions and alarms that each agent has pending, and lists the oldest with their last errors.
-ovid work lists all that fail. It counts the runs of each workflow by status. A failed run changes no exit code.
-It shows the version of the grid that runs, or the change that is under way and what that waits for. It asks the boxes
-of that version, and says so if the file GRID differs from it. It shows the age of the last point of a backup.
+It shows the leader and the replicas of each group, pending work with its last errors, the runs of each workflow, the
+version of the grid, what a change or an upgrade waits for, and the age of the last backup.
 
-A line that begins with "!" is a trouble, and makes the exit code 1. A handler is one if its last 5 requests all threw,
-the last within a minute. A line that begins with "warning:" changes the exit code only with --strict. It names overload,
-stuck runs, failing work, recent handler errors, a state that a restart would change, a silent replica, a nearly full
-disk or an overdue backup.
+A line that begins with "!" is a trouble, and makes the exit code 1. One that begins with "warning:" does so only with
+--strict. A failed run changes no exit code.
 
---live and --ready are for supervisors and scripts, and judge BOX alone. A box is ready once it has linked to
-the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
-state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
-if too few boxes are up for a group, --ready says so and exits with 0, so that the next box can be started.
+--live and --ready are for supervisors and scripts, and judge BOX alone. A box is ready once it has linked to the
+boxes that are up, and its groups can serve. It is not ready if one of its agents has failed for good, or its disk is
+stalled. If too few boxes are up for a group, --ready says so and exits with 0, so that the next box can be started.
 With --wait, a script can restart one box after another. A handler that keeps throwing then counts only with --strict.
 
 To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow

@@ -179,18 +179,15 @@ export const command: Command = {
   name: "new",
   synopsis: "service|agent|lab NAME",
   doc:
-    `ovid new service NAME writes a folder with a Node project: an agent on one box with entities, a list, an alarm
-and an activity, an HTTP gateway, and tests in vitest. The project gets a copy of this Ovid, in vendor/. Run npm install
-in it, then npm test and npm run dev. Its AGENTS.md has the rules for a coding assistant.
+    `ovid new service NAME writes a Node project with an agent, an HTTP gateway, tests, and a copy of this Ovid in vendor/.
+Run npm install in it, then npm test and npm run dev. Its AGENTS.md has the rules for a coding assistant.
 
-With --add, the folder gets only the service's files, and belongs to the project of the nearest package.json. Its tests
-use that project's vitest, or else node:test. A project without Ovid gets the copy in vendor/. None of your files is
-changed: the commands that remain are printed, for your package manager.
+With --add, the folder gets only the service's files, and belongs to the project of the nearest package.json. None of
+your files is changed: the commands that remain are printed.
 
 ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
 .vscode/settings.json for editors if they are missing. If Ovid runs from its sources, a deno.json says where they are.
-The tests and the simulation pass: change the agent, and see what fails. By default the agent is a counter that takes
-messages with schemas. With --text it speaks GoOvid's text at numbered ports.
+The tests and the simulation pass: change the agent, and see what fails.
 
 ovid new lab writes a folder NAME with an assignment, which ovid grade grades and ovid pack packs. Students write the
 servers of a chatroom, in any language; with --agents, they write agents, and simulations are the tests.

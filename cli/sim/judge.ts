@@ -41,7 +41,7 @@ export const command: Command = {
 
 A call without an answer has no result and no returnUs. An event ends a call with ok, with fail if it certainly did not
 happen, or with info if it may have. Jepsen's history.edn, history.txt and jepsen.log have such events, too.
-The name of the file does not matter. The operations are:
+The operations are:
 
   register  read, write V, cas [OLD NEW]
   kv        the same, with a key, or with the key before each value: [KEY V]
@@ -51,8 +51,7 @@ The name of the file does not matter. The operations are:
   mutex     acquire, release
 
 At first, registers and keys are null, counters are 0, and texts and logs are empty. If yours are not, begin with a write.
-The result of a read is what it has found, or null. The value in the ok event of a write or a cas replaces the invoked
-one, as in Knossos. Other results do not count, but leave out calls that changed nothing, such as a cas that found
+The result of a read is what it has found, or null. Leave out calls that changed nothing, such as a cas that found
 another value. Histories of ovid sim have the operations and results of its machines instead.
 
 Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be read.`,
