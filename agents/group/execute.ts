@@ -184,6 +184,7 @@ const postponedMax = 32;
 /**
  * Whether a follower that has got `proposed` entries may leave the entries up to `decided` for the
  * next heartbeat. A replicated agent's lone writes cost less together, and no vote waits for them.
+ * A vote says only that the write is stored, so a late execution is like a late heartbeat.
  */
 export function mayPostponeExecution(step: GroupStep, proposed: unknown, decided: number): boolean {
   const { machine, consensus } = step;

@@ -3,6 +3,9 @@
 // writer pauses between statements, commits without a sync, and asks the kernel to write the pages
 // in small pieces. A second transaction of one page then makes SQLite sync, with little left to do.
 //
+// Pacing ends when changes or flushes pile up, when the disk is short of space, and when a backup, a
+// stop or an operator waits. Any other flush takes up to 12 s longer.
+//
 // Safety: no journal is deleted before the rows that replace it are synced.
 //
 // 1. A journal is deleted only after a snapshot, which waits until each store's flush has ended.

@@ -3,7 +3,9 @@
 // and hardly any message is wrong.
 //
 // `z.compile` cannot replace it. A schema has no method for that, so core/ would have to load zod, and run it on schemas
-// of a project's own version. It is also slower: see docs/internals/decisions/speed.md.
+// of a project's own version. Replay could not tell whether a schema fills in defaults. And with zod 4.6.7,
+// `ovid sim gobby 1 --runs 8 --jobs 1` took 15 % more processor time (two pairs of runs). The price of this check is
+// `new Function`, and that `refine` may run twice on a wrong value.
 
 import { fieldsOf } from "../data/record.ts";
 import { describeMismatch, type Schema } from "./schema.ts";

@@ -2,6 +2,9 @@
 // all clients at once. So an idle client sends `idle` and stops its pings, and the box sends it
 // heartbeats until it sends any other line. The client's timeout stays the same, so it notices a
 // silent box just as soon. A box offers this with the field `beats` in its hello.
+//
+// The price: an idle client may reconnect after its box has paused for 0.7 s, and a box misses a
+// vanished idle client only after half a minute.
 
 import type { Clock, ClockTimer } from "../clock.ts";
 import type { Link } from "./link.ts";
