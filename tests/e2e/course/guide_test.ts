@@ -1,5 +1,7 @@
 // Runs the chapters of docs/teaching/guide: every block marked `console` is a session, and must print what it shows.
-// docs/teaching/guide/README.md describes how to write blocks.
+// docs/teaching/guide/README.md describes how to write blocks, and ../shared/shown_output.ts masks what varies.
+// A search of 100 seeds or more runs at a tenth of its size, except in `deno task nightly`. Each line of code must be in
+// a file of the chapter's folder.
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
