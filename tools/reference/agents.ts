@@ -20,7 +20,12 @@ export function agentBlocks(): Record<string, string> {
 }
 
 function sectionOf({ type, doc, attrs }: AgentDefinition, shown: Map<string, string>): string {
-  const schema: DocumentedSchema = toJsonSchema(attrs) ?? {};
+  const { properties = {}, ...rest }: DocumentedSchema = toJsonSchema(attrs) ?? {};
+  // A grid file does not have the attrs that Ovid sets.
+  const own = Object.entries(properties).filter(([, attr]) =>
+    !attr.description?.startsWith("Set by ")
+  );
+  const schema = { ...rest, properties: Object.fromEntries(own) };
   const place = { link: `[\`${type}\`](#${type})`, shown };
   return [`## ${type}`, doc, schemaTable(schema, { head: "attr", place })].join("\n\n");
 }

@@ -80,11 +80,15 @@ async function exportsOf(module: string): Promise<Map<string, ts.Statement>> {
   }));
 }
 
+/** The classes whose instances users only get. */
+const madeByOvid = ["OperationError", "OvidError", "Rig", "SimulationError", "StepFailedError"];
+
 function sectionOf(name: string, declaration: ts.Statement): string {
-  // An error's `name` is that of its class.
-  const hidden = name.endsWith("Error") ? /^(#|"~|name$)/ : /^(#|"~)/;
+  // An error's `name` is that of its class, and only `using` calls a member that is a symbol.
+  const hidden = name.endsWith("Error") ? /^(#|"~|name$)/ : /^(#|"~|\[Symbol)/;
   const members = membersOf(declaration).filter(isOffered).filter((member) =>
-    !hidden.test(member.name?.getText() ?? "")
+    !hidden.test(member.name?.getText() ?? "") &&
+    !(ts.isConstructorDeclaration(member) && madeByOvid.includes(name))
   );
   const items = members.map((member) => {
     const text = textOf(member);

@@ -1,18 +1,22 @@
-// The generated parts of docs/reference/commands.md: the help of every command, and once what several of them share.
+// The generated parts of docs/reference/commands.md: the help of the commands, and once what several of them share.
 
 import { commands } from "../../cli/commands.ts";
 import { type Command, helpOf } from "../../cli/shell/command.ts";
 import { table, verbatim } from "./markdown.ts";
 
+/** The groups whose commands get only a line, since other pages of the manual describe them. */
+const listedGroups = ["Teach", "Ported programs"];
+
 export async function commandBlocks(): Promise<Record<string, string>> {
   const loaded = await Promise.all(
-    commands.map(async ({ summary, load }) => ({ summary, command: await load() })),
+    commands.map(async ({ group, summary, load }) => ({ group, summary, command: await load() })),
   );
   const all = loaded.map(({ command }) => command);
-  const shared = sharedFlags(all);
+  const described = loaded.filter(({ group }) => !listedGroups.includes(group));
+  const shared = sharedFlags(described.map(({ command }) => command));
   const index = Array.from(
-    Map.groupBy(commands, ({ group }) => group),
-    ([group, members]) => [group, linksTo(members)],
+    Map.groupBy(described, ({ group }) => group),
+    ([group, members]) => [group, linksTo(members.map(({ command }) => command))],
   );
   const withDefaultGrid = linksTo(all.filter(({ hasDefaultGrid }) => hasDefaultGrid));
   return {
@@ -21,9 +25,12 @@ export async function commandBlocks(): Promise<Record<string, string>> {
       `In a folder with a \`grid.json\`, you may leave out \`GRID\` for ${withDefaultGrid}.`,
     ].join("\n\n"),
     shared: table(["flag", "does"], Array.from(shared, ([flag, doc]) => [`\`${flag}\``, doc])),
-    commands: loaded.map(({ command, summary }) =>
+    commands: described.map(({ command, summary }) =>
       `## ovid ${command.name}\n\n${verbatim(shortHelpOf(command, summary, shared))}`
     ).join("\n\n"),
+    listed: loaded.filter((each) => !described.includes(each)).map(({ command, summary }) =>
+      `- \`ovid ${command.name} ${command.synopsis}\`: ${summary}.`
+    ).join("\n"),
   };
 }
 
