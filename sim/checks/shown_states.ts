@@ -5,6 +5,7 @@ import { isPlainObject, type Json } from "../../core/data/data.ts";
 import { isShown, outline } from "../../core/data/outline.ts";
 import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
+import { isGeneratedName } from "../world/devices/stand_in.ts";
 import { wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
 import type { EntityStates } from "./step_views.ts";
@@ -54,7 +55,8 @@ export function statesToShow(
       return shown === undefined ? [] : [[name, shown]];
     });
   });
-  return Object.fromEntries([...states, ...outlines([...standIns])]);
+  const written = [...standIns].filter(([name]) => !isGeneratedName(name));
+  return Object.fromEntries([...states, ...outlines(written)]);
 }
 
 /** The states to show with a failure in `onRequest` or `onChange`. */

@@ -12,7 +12,7 @@ import { printable } from "../../core/text/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/step_words.ts";
 import { nameCut, shortenerOf, type Truncation } from "./narrative/abbreviations.ts";
-import type { NarratedEntity } from "./narrative/entry.ts";
+import type { NarratedEntity, ToldLine } from "./narrative/entry.ts";
 import { withoutInternals } from "./narrative/workflow_ends.ts";
 import { ownEventsOf } from "./own_story.ts";
 import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
@@ -155,7 +155,7 @@ function tellEvents(result: Result, own: readonly WorldEvent[] | undefined): str
 /** The story of a failure, which begins with its title, and the lines above it. */
 export interface ToldFailure {
   readonly head: readonly string[];
-  readonly story: readonly string[];
+  readonly story: readonly ToldLine[];
 }
 
 export interface FailureOptions {
@@ -177,7 +177,7 @@ export function formatFailure(
   return [
     ...told.head,
     "",
-    ...told.story,
+    ...told.story.map(({ text }) => text),
     "",
     "Again with:",
     `  ${command}`,
@@ -216,10 +216,12 @@ export function tellFailure(
     ...mismatchLines(result, statesMax, service),
     ...verdict === "liveness" && name.endsWith(".json") ? faultHint(result) : [],
   ];
-  if (protocol) return { head: head.map(protocol.nameBoxes), story: protocol.lines };
-  const story = service?.tell(serviceReport.lines) ?? tellEvents(result, own);
-  return { head, story: [...tellChange(own), ...story] };
+  if (protocol) return { head: head.map(protocol.nameBoxes), story: asLines(protocol.lines) };
+  const story = service?.tell(serviceReport.lines) ?? asLines(tellEvents(result, own));
+  return { head, story: [...asLines(tellChange(own)), ...story] };
 }
+
+const asLines = (texts: readonly string[]): ToldLine[] => texts.map((text) => ({ text }));
 
 /** The sentence that says on which dates a run began and failed. */
 export function tellDates([began, ended]: NonNullable<Result["dates"]>): string {

@@ -8,7 +8,7 @@ import type { Code } from "../world/upgrade.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Call } from "../checker/history.ts";
 import { abbreviatorOf } from "./narrative/abbreviations.ts";
-import { nameOf, type NarratedEntity, type StoryEntry } from "./narrative/entry.ts";
+import { nameOf, type NarratedEntity, type StoryEntry, type ToldLine } from "./narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "./narrative/focus.ts";
 import { entryAt, Log } from "./narrative/log.ts";
 import { recordOutages } from "./narrative/outages.ts";
@@ -34,7 +34,7 @@ export interface ServiceStory {
   /** Shortens the ids and the long strings in a state of the result, as the story does. */
   readonly abbreviate: (text: string) => string;
   /** Returns the story's title and lines, if possible no more than `room`. */
-  tell(room: number): string[];
+  tell(room: number): ToldLine[];
 }
 
 /**
@@ -96,8 +96,12 @@ export function serviceStoryOf(
     abbreviate,
     tell(room) {
       const options = { focus, steps, room, isSudden, lapse, waits, abbreviate };
-      const [title = "", ...lines] = tell(entries, { ...options, tellsAllFaults: !standsAlone });
-      return [again.hash === result.hash ? title : `${title.slice(0, -1)}, ${differs}:`, ...lines];
+      const lines = tell(entries, { ...options, tellsAllFaults: !standsAlone });
+      if (again.hash === result.hash) return lines;
+      // The events and states of the second run are not those of the run that failed.
+      return lines.map(({ text }, index) => ({
+        text: index === 0 ? `${text.slice(0, -1)}, ${differs}:` : text,
+      }));
     },
   };
 }

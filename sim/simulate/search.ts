@@ -202,7 +202,7 @@ async function explain(
   );
   const title = `${path} fails with seed ${seed}: ${failure.split("\n", 1)[0]}`;
   const message = [title, "", report, ...notes].join("\n");
-  const story = told.story.slice(1).map(modules.inOwnFiles);
+  const story = told.story.slice(1).map(({ text }) => modules.inOwnFiles(text));
   const command = call ?? repeatCommand(path, result.seed, changes);
   return withPlace(
     new SimulationError(message, { seed: result.seed, verdict, failure, story, command }),

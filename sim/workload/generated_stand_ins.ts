@@ -8,7 +8,12 @@ import { type Random, randomInteger } from "../../core/random.ts";
 import { type Schema, validate } from "../../core/schema/schema.ts";
 import { drawerOf } from "./values/drawer.ts";
 import { firstWallMs } from "../world/clock.ts";
-import type { StandIn, StandInContext, StandIns } from "../world/devices/stand_in.ts";
+import {
+  generatedNameOf,
+  type StandIn,
+  type StandInContext,
+  type StandIns,
+} from "../world/devices/stand_in.ts";
 
 const refusedShare = 0.1;
 
@@ -32,7 +37,7 @@ export function withGeneratedStandIns(
       Map.groupBy(declared, ([name]) => name),
       ([name, each]) => [name, activityOf(each.map(([, { output }]) => output))],
     ));
-    const standIn: StandIn = { name: `generated for ${agent}`, state: () => new Map(), activities };
+    const standIn: StandIn = { name: generatedNameOf(agent), state: () => new Map(), activities };
     all.set(agent, standIn);
   }
   return all.size === 0 ? undefined : Object.fromEntries(all);

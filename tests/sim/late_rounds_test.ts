@@ -188,7 +188,11 @@ function storyOf(service: Service): string {
   const changes = { without: faultNames.filter((kind) => kind !== "idle" && kind !== "longIdle") };
   for (let seed = 1n; seed <= 20n; seed++) {
     const result = runScenario(scenario, seed, { changes });
-    if (result.failure) return serviceStoryOf(scenario, result, changes)?.tell(20).join("\n") ?? "";
+    if (result.failure) {
+      return serviceStoryOf(scenario, result, changes)?.tell(20).map(({ text }) => text).join(
+        "\n",
+      ) ?? "";
+    }
   }
   return "";
 }

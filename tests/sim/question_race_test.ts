@@ -193,7 +193,7 @@ slow.test("a shrunk run keeps questionRace, and its story names the alarm", asyn
   const { changes, result } = await shrink(scenario, BigInt(failed.seed), given, { seedsMax: 0 });
   assertEquals(result.counters["fault.questionRace"], 1);
   assertMatch(
-    serviceStoryOf(scenario, result, changes)?.tell(40).join("\n") ?? "",
+    serviceStoryOf(scenario, result, changes)?.tell(40).map(({ text }) => text).join("\n") ?? "",
     /question add.* is held up until the alarm close.* is due in tab/,
   );
 });

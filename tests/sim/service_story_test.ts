@@ -207,7 +207,7 @@ for (const [name, place] of Object.entries(places)) {
 
   Deno.test(`a story folds attempts, and says what they did, on ${name}`, () => {
     assertEquals(fail(place, [open("a", "charge")]).story.slice(2), [
-      "orders a charge: bank acts, and now has = 5; an attempt fails: 504 (5 times); bank acts, and changes nothing (4 times)",
+      "orders a charge: bank now has = 5; an attempt fails: 504 (5 times); bank changes nothing (4 times)",
       'orders a charge gives up after 5 attempts: 504 => append "declined"',
     ]);
   });

@@ -306,7 +306,7 @@ for (const where of Object.keys(places) as Where[]) {
     const { failure = "", seen, states = {} } = result;
     assertMatch(failure, new RegExp(`\\nuser\\d sent card . .*"${seen}".*, and got .*"stamp"`));
     assertMatch(Object.keys(states).join(), /^card . before,card . after$/);
-    const story = serviceStoryOf(scenario, result, {})?.tell(20) ?? [];
+    const story = serviceStoryOf(scenario, result, {})?.tell(20).map(({ text }) => text) ?? [];
     assertMatch(story[0] ?? "", /^What happened to card .\b/);
     assert(story.some((line) => line.includes(`relay {"tag":"${seen}"}`)), story.join("\n"));
     assertMatch(story.at(-1) ?? "", /counter answers stamped .* answer stamped/);

@@ -30,7 +30,9 @@ Deno.test("a story with all faults has cuts, pauses, slow boxes and the shard th
   ];
   const changes = { without: faultNames, script, sizes: { clients: 1 } };
   const result = runScenario(scenario, 1n, { changes });
-  const story = tellFailure({ scenario, name: "grid.json" }, result, changes).story.join("\n");
+  const story = tellFailure({ scenario, name: "grid.json" }, result, changes).story.map((
+    { text },
+  ) => text).join("\n");
   assertMatch(story, /cut: \S+1 ↔ \S+2\n[^]*whole again[^]*3 stands still[^]*3 goes on[^]*cut: /);
   assertMatch(story, /80\.000 {2}\S+2 .*100 us/);
   assertMatch(story, /plain \(shard \d of 2\) moves from \S+1 to /);

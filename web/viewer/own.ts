@@ -64,7 +64,8 @@ export function ownTrace(trace: Trace): Trace {
     const own = [...index === 0 ? [beginning] : [], ...step.own ?? []];
     for (const [place, event] of own.entries()) {
       const states = place === 0 && { changes, ownChanges };
-      cause = events.push({ ...event, ...cause === undefined ? {} : { cause }, ...states }) - 1;
+      const links = { origin: index, ...cause === undefined ? {} : { cause } };
+      cause = events.push({ ...event, ...links, ...states }) - 1;
     }
     numbers.push(cause);
     if (own.length > 0 && index < last) [changes, ownChanges] = nothing();
@@ -141,16 +142,11 @@ export function runningAt(run: ViewedRun, agent: string, cursor: number): AgentA
   );
 }
 
-/** The shard that has an entity, with the state of that entity alone; undefined if none has it. */
-export function entityIn(
-  running: readonly AgentAtMoment[],
-  key: string,
-): AgentAtMoment | undefined {
-  for (const shard of running) {
-    const durable = isObject(shard.state) ? shard.state.durable ?? null : null;
-    if (isObject(durable) && Object.hasOwn(durable, key)) {
-      return { ...shard, state: { durable: { [key]: durable[key] ?? null } } };
-    }
+/** The durable state of an entity; undefined if no shard has stored it. */
+export function entityIn(running: readonly AgentAtMoment[], key: string): Json | undefined {
+  for (const { state } of running) {
+    const durable = isObject(state) ? state.durable ?? null : null;
+    if (isObject(durable) && Object.hasOwn(durable, key)) return durable[key];
   }
   return undefined;
 }

@@ -5,7 +5,7 @@ import { type ComponentChild, h } from "preact";
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { count } from "../../core/text/wording.ts";
-import { entityIn, runningAt, shardCountOf } from "./own.ts";
+import { type AgentAtMoment, entityIn, runningAt, shardCountOf } from "./own.ts";
 import { isObject } from "../../sim/checker/history.ts";
 import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
 import { bandAt, chosenBoxOf } from "./stage.ts";
@@ -84,25 +84,58 @@ export function statePanel(view: ViewerState): ComponentChild {
     { "aria-label": "State" },
     view.hands !== undefined && home !== undefined && actButtons(view, home),
     h("label", null, "State of ", select(view.agent ?? "", choices, choose)),
-    // Show a single entity first, since it is short and matters more than the box's unsynced
-    // records.
-    view.key !== undefined && stateOf(view, agent),
-    waiting.length > 0 && h(
-      "div",
-      { class: "unsynced" },
-      "A crash now would take back:",
-      h("ul", null, waiting.map((text) => h("li", null, text))),
-    ),
-    view.key === undefined && stateOf(view, agent),
+    view.key !== undefined || view.step !== undefined ? stateInStory(view, agent) : [
+      waiting.length > 0 && h(
+        "div",
+        { class: "unsynced" },
+        "A crash now would take back:",
+        h("ul", null, waiting.map((text) => h("li", null, text))),
+      ),
+      stateOf(view, agent),
+    ],
   );
+}
+
+/** The state of the entity that a story follows: after the chosen step, or else at the event. */
+function stateInStory(
+  { run, cursor, key, step, choose }: ViewerState,
+  agent: string,
+): ComponentChild {
+  const name = key ?? agent;
+  const running = runningAt(run, agent, cursor);
+  const durable = key === undefined ? undefined : entityIn(running, key);
+  const { state, changed } = step ??
+    { state: durable === undefined ? null : { durable }, changed: [] };
+  const absent = step !== undefined
+    ? `This step deletes ${name}.`
+    : running.length === 0
+    ? "It is not running."
+    : `Nothing is stored for ${name} at this event.`;
+  return [
+    h(
+      "p",
+      { class: "where" },
+      state === null ? absent : `${name}, ${step ? "after this step" : "at this event"}`,
+    ),
+    state !== null && ownTree(state, changed),
+    button(key === undefined ? "Show pending work" : "Show all entities", () => choose(agent), {
+      class: "all",
+    }),
+  ];
+}
+
+/** A state without the level `durable` if that is its only field, as in most services. */
+function ownTree(state: Json, changed: AgentAtMoment["changed"]): ComponentChild {
+  return isObject(state) && Object.keys(state).join() === "durable"
+    ? tree(state.durable ?? null, changed.map((path) => path.slice(1)))
+    : tree(state, changed);
 }
 
 const dateOf = (ms: number) => new Date(ms).toJSON()?.replace(/T(.*)\..*/, " $1 UTC") ?? "never";
 
 /** The state of an agent, or of each of its shards. */
-function stateOf({ run, cursor, key, choose }: ViewerState, agent: string): ComponentChild {
+function stateOf({ run, cursor }: ViewerState, agent: string): ComponentChild {
   const running = runningAt(run, agent, cursor);
-  const entity = key === undefined ? undefined : entityIn(running, key);
   const shards = run.head.hidesInternals ? shardCountOf(run.head, agent) : 0;
   const missing = Math.max(1, shards) - running.length;
   const absent = shards === 0
@@ -110,18 +143,14 @@ function stateOf({ run, cursor, key, choose }: ViewerState, agent: string): Comp
     : `No box runs ${running.length === 0 ? "it" : count(missing, "shard")} at this moment.`;
   return [
     missing > 0 && h("p", null, absent),
-    entity && button("Show all entities", () => choose(agent), { class: "all" }),
-    (entity ? [entity] : running).map(({ group, box, state, changed, pending }) => [
+    running.map(({ group, box, state, changed, pending }) => [
       box !== undefined && h(
         "p",
         { class: "where" },
         shards === 1 ? "Runs" : `Shard ${group.replace(/.*\/(\d+)of/, "$1 of ")},`,
         ` on ${nameOf(run, box)}`,
       ),
-      // Skip the level `durable` if it is the only field, as in most services.
-      shards > 0 && isObject(state) && Object.keys(state).join() === "durable"
-        ? tree(state.durable ?? null, changed.map((path) => path.slice(1)))
-        : tree(state, changed),
+      shards > 0 ? ownTree(state, changed) : tree(state, changed),
       pending.length > 0 && h(
         "ul",
         { class: "pending", "aria-label": "Pending" },

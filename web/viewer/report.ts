@@ -4,13 +4,21 @@
 /// <reference lib="dom" />
 
 import { type ComponentChild, h } from "preact";
+import type { ToldLine } from "../../sim/report/narrative/entry.ts";
 import { inevitableButton, oddsChart } from "./odds.ts";
 import { failureText } from "./failure.ts";
 import { withAgentLanes } from "./lanes.ts";
 import { hasInternals, ownTrace } from "./own.ts";
 import { readTrace } from "./replay.ts";
 import { differenceOf, eventsBehindFailure, ms, readRun, type ViewedRun } from "./run.ts";
-import { entityEventsOf, failingStepOf, readStory, type StoryLine, unquoted } from "./story.ts";
+import {
+  entityEventsOf,
+  failingStepOf,
+  readStory,
+  type StoryLine,
+  unquoted,
+  withStoryNotes,
+} from "./story.ts";
 import { storyPanel } from "./story_panel.ts";
 import { button, formatInternals, type Other, readInternals, type ViewerState } from "./view.ts";
 import { readPlace, Viewer } from "./viewer.ts";
@@ -22,16 +30,17 @@ declare const ovidReport: {
   /** Whether both runs are shown at first. */
   readonly isBeside: boolean;
   readonly showsInternals: boolean;
-  readonly story: readonly string[];
+  readonly story: readonly ToldLine[];
   readonly dates?: string;
 };
 
 /** The trace of each run. */
 declare const ovidTexts: readonly string[];
 
-const traces = ovidReport.commands.map((command, index) => (
-  { ...readTrace(ovidTexts[index] ?? ""), command }
-));
+const traces = ovidReport.commands.map((command, index) => {
+  const told = index === 0 ? ovidReport.story : [];
+  return { ...withStoryNotes(readTrace(ovidTexts[index] ?? ""), told), command };
+});
 const canHide = traces.some(hasInternals);
 const { isBeside, showsInternals: byDefault } = ovidReport;
 let showsInternals = readInternals(location.hash) ?? byDefault;
@@ -74,6 +83,7 @@ function select(line: StoryLine): void {
   viewer.agent = isAgent ? line.agent : undefined;
   viewer.box = undefined;
   viewer.key = line.key && unquoted(line.key);
+  viewer.step = isAgent ? line.after : undefined;
   viewer.cursor = line.event ?? viewer.cursor;
 }
 
@@ -90,6 +100,7 @@ function toggleInternals(): void {
   showsInternals = !showsInternals;
   ({ run, story, other } = readRuns());
   chosen = undefined;
+  viewer.step = undefined;
   viewer.other &&= other;
   viewer.exchange(run);
 }

@@ -21,7 +21,7 @@ export function storyPanel(
   const laneWidth = Math.max(0, ...names.map(widthOf));
   const x = (lane: string): number => (lanes.indexOf(lane) + 0.5) * laneWidth;
   const drawing = (...shapes: ComponentChild[]): ComponentChild =>
-    h("svg", { width: lanes.length * laneWidth, "aria-hidden": "true" }, shapes);
+    h("svg", { "aria-hidden": "true" }, shapes);
   const row = (line: StoryLine): ComponentChild => {
     const { atUs, text, key, sender, receivers = [] } = line;
     const isLost = key === undefined && /^\S+ x {2}/.test(text);
@@ -40,7 +40,7 @@ export function storyPanel(
   const heads = lanes.map((lane, index) => h("text", { x: x(lane), y: 14 }, names[index]));
   return h(
     "section",
-    { "aria-label": "Story" },
+    { "aria-label": "Story", style: { "--lanes": `${lanes.length * laneWidth}px` } },
     h("h2", null, drawing(heads), h("span", null, title?.text)),
     h("div", null, h("ol", null, lines.map(row))),
   );

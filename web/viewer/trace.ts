@@ -116,6 +116,8 @@ export interface TraceEvent {
    * names.
    */
   readonly own?: readonly TraceEvent[];
+  /** In a derived trace without internals: the index of the event whose `own` has this one. */
+  readonly origin?: number;
 }
 
 /** The lines of a trace, each with its line end. */

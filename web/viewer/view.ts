@@ -1,6 +1,7 @@
 // The state of the viewer, which all parts of the page share.
 
 import { type ComponentChild, h } from "preact";
+import type { StepState } from "../../sim/report/narrative/entry.ts";
 import type { ViewedRun } from "./run.ts";
 
 export interface ViewerState {
@@ -22,6 +23,8 @@ export interface ViewerState {
   box: string | undefined;
   /** The entity of `agent` whose state is shown; undefined for all. */
   key?: string | undefined;
+  /** The state that a chosen step of `agent` has left. It is shown until the cursor moves. */
+  step?: StepState | undefined;
   isPlaying: boolean;
   /** The playback speed, in events per second. */
   pace: number;

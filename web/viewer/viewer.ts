@@ -70,6 +70,7 @@ export class Viewer implements ViewerState {
   agent: string | undefined;
   box: string | undefined;
   key: string | undefined;
+  step: ViewerState["step"];
   isPlaying = false;
   pace = 8;
   query = "";
@@ -161,6 +162,7 @@ export class Viewer implements ViewerState {
     this.agent = agent;
     this.box = box;
     this.key = undefined;
+    this.step = undefined;
     this.show();
   };
 
@@ -171,7 +173,9 @@ export class Viewer implements ViewerState {
   };
 
   #move(event: number, traced: readonly number[] = []): void {
-    this.cursor = Math.max(0, Math.min(this.run.events.length - 1, event));
+    const cursor = Math.max(0, Math.min(this.run.events.length - 1, event));
+    if (cursor !== this.cursor) this.step = undefined;
+    this.cursor = cursor;
     this.part = 0;
     this.traced = traced;
     // Debounce the URL update: a key can be held down, and browsers limit how often the URL may
@@ -287,16 +291,18 @@ export class Viewer implements ViewerState {
     const { run, cursor } = this;
     const last = run.events.length - 1;
     const internals = this.#options.internals?.();
-    const labelled = (label: string, title: string, act: () => void) =>
-      button(label, act, { title, "aria-label": title });
+    const labelled = (label: string, title: string, act: () => void, disabled = false) =>
+      button(label, act, { title, "aria-label": title, disabled });
+    const isFirst = this.#isReport && cursor === 0;
+    const isLast = this.#isReport && cursor === last;
     return h(
       "nav",
       null,
-      labelled("«", "First event", () => this.goTo(0)),
-      labelled("‹", "Previous event (left arrow)", () => this.goTo(cursor - 1)),
+      labelled("«", "First event", () => this.goTo(0), isFirst),
+      labelled("‹", "Previous event (left arrow)", () => this.goTo(cursor - 1), isFirst),
       button(this.isPlaying ? "Stop" : "Play", this.play, { title: "Play or stop (space)" }),
-      labelled("›", "Next event (right arrow)", () => this.goTo(cursor + 1)),
-      labelled("»", "Last event", () => this.goTo(last)),
+      labelled("›", "Next event (right arrow)", () => this.goTo(cursor + 1), isLast),
+      labelled("»", "Last event", () => this.goTo(last), isLast),
       this.isLive
         ? undefined
         : run.head.verdict === "fine"

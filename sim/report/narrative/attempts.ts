@@ -5,7 +5,7 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import { attemptNotes, shortId } from "../../world/service_words.ts";
-import type { StandIns } from "../../world/devices/stand_in.ts";
+import { isGeneratedName, type StandIns } from "../../world/devices/stand_in.ts";
 import type { NarratedEntity, StoryEntry } from "./entry.ts";
 import type { Life, Lives } from "./lives.ts";
 import type { Log } from "./log.ts";
@@ -62,7 +62,8 @@ export class AttemptNarrator {
       (key) => this.#activities.has(key) ? shortId(key) : key,
     );
     entry.changes = change !== undefined;
-    entry.effects.push(`${name} acts, and ${change ? `now has ${change}` : "changes nothing"}`);
+    const effect = `${name} ${change ? `now has ${change}` : "changes nothing"}`;
+    entry.effects.push(isGeneratedName(name) ? "an attempt reaches the other system" : effect);
   }
 
   #snapshotOf(standIn: string): StateCopy {

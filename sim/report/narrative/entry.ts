@@ -1,5 +1,6 @@
 // What the story of a service is made of: a list of entries, each of which can become one line.
 
+import type { Json } from "../../../core/data/data.ts";
 import { outline } from "../../../core/data/outline.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { childTypes } from "../../../core/workflow/protocol.ts";
@@ -26,6 +27,19 @@ export interface FaultLoss {
   readonly step?: StoryEntry | undefined;
 }
 
+/** The state of an entity, or of an agent without `keyedBy`, when a handler has ended. */
+export interface StepState {
+  /** Null if the step has deleted the entity. */
+  readonly state: Json;
+  /** The paths in the state that the step has changed. */
+  readonly changed: readonly (readonly string[])[];
+}
+
+/** A line of a story, and the moment of the run that it describes, as far as that is known. */
+export interface ToldLine extends Pick<StoryEntry, "event" | "after"> {
+  readonly text: string;
+}
+
 /** Something that has happened in a run, and can become one line of its story. */
 export interface StoryEntry {
   /**
@@ -37,6 +51,10 @@ export interface StoryEntry {
   readonly atUs: number;
   /** How much time the run had skipped by then. */
   readonly skippedMs: number;
+  /** The index of the world's event that this entry belongs to. */
+  readonly event?: number | undefined;
+  /** For a step: the state that it has left. Several steps may run between two events. */
+  after?: StepState | undefined;
   entity?: NarratedEntity;
   /** What has happened, such as the message that a handler has taken. */
   head: string;

@@ -18,11 +18,19 @@ export function entryAt(
 export class Log {
   readonly entries: StoryEntry[] = [];
   readonly #entities = new Map<string, NarratedEntity>();
+  #latestEvent = -1;
 
-  constructor(readonly world: World, readonly whole: WholeAgents) {}
+  constructor(readonly world: World, readonly whole: WholeAgents) {
+    world.observe(() => this.#latestEvent++);
+  }
+
+  /** The index of the world's latest event, as in a trace of the run. */
+  get latestEvent(): number {
+    return this.#latestEvent;
+  }
 
   add(kind: StoryEntry["kind"], head: string, more?: Partial<StoryEntry>): StoryEntry {
-    const entry = { ...entryAt(this.world, kind, head), ...more };
+    const entry = { ...entryAt(this.world, kind, head), event: this.#latestEvent, ...more };
     this.entries.push(entry);
     return entry;
   }

@@ -3,6 +3,7 @@
 
 import type { AnyMessage, AskOptions } from "../../../core/contract/agent.ts";
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
+import { outline, wholeState } from "../../../core/data/outline.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
@@ -37,9 +38,16 @@ import { type Life, Lives, versionOf } from "./lives.ts";
 import { entryAt, type Log } from "./log.ts";
 import { Messages, type NarratedMessage } from "./messages.ts";
 import { addNote, addRemark } from "./notes.ts";
-import { describeChange, describeUpdate, snapshotOf, type StateCopy } from "./state_change.ts";
+import {
+  changedPaths,
+  describeChange,
+  describeUpdate,
+  snapshotOf,
+  type StateCopy,
+} from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
 import type { ContextCall, TracedCall, Tracer } from "./traced.ts";
+import { Triggers } from "./triggers.ts";
 import { questionName } from "../../../core/definitions/calls.ts";
 
 /** A message or an answer that takes this long is late. */
@@ -59,7 +67,12 @@ interface Running {
   readonly life: Life;
   /** The state that the handler received, with snapshots of it from before the handler ran. */
   seen?: { readonly state: object; readonly durable: StateCopy; readonly volatile: StateCopy };
+  /** Whether the handler has deleted its entity, and has written nothing since. */
+  isDeleted?: boolean;
 }
+
+/** How many parts of a state are kept for each step. A long run has very many steps. */
+const statePartsMax = 1000;
 
 /** A request or a query: its first step, the latest that served it, and those that answered. */
 interface Served {
@@ -84,6 +97,7 @@ export class Recorder {
   readonly #lives: Lives;
   readonly #attempts: AttemptNarrator;
   readonly #messages: Messages;
+  readonly #triggers: Triggers;
   readonly #workflowEnds: WorkflowEnds;
   readonly #questions = new Map<string, NarratedQuestion>();
   readonly #served = new Map<string, Served>();
@@ -100,6 +114,7 @@ export class Recorder {
     this.#lives = new Lives(this.log);
     this.#attempts = new AttemptNarrator(this.log, this.#lives, standIns);
     this.#messages = new Messages(this.log);
+    this.#triggers = new Triggers(this.log);
     this.#workflowEnds = new WorkflowEnds(this.log, agents);
     log.world.observe((event) => this.#onEvent(event));
   }
@@ -114,7 +129,8 @@ export class Recorder {
     const life = this.#lives.of(ctx);
     // Another box has taken over, so nothing of this step will count.
     if (life.end !== undefined) return run(() => {});
-    const running: Running = { step: entryAt(this.log.world, "step", ""), ctx, life };
+    const step = { ...entryAt(this.log.world, "step", ""), event: this.#triggers.take(call) };
+    const running: Running = { step, ctx, life };
     const before = versionOf(ctx, life);
     const question = this.#begin(running, call);
     if (ctx.instance.definition.keyedBy === undefined) this.#enter(running, ctx.instance.state);
@@ -222,6 +238,7 @@ export class Recorder {
     }
     const { entity } = step;
     if (entity === undefined) return;
+    if (["delete", "update", "append"].includes(method)) running.isDeleted = method === "delete";
     const timer = (key: unknown) =>
       `${method.endsWith("Alarm") ? "alarm" : "timer"} ${timerName(first, key)}`;
     const timerId = (key: unknown) => `${nameOf(entity)} ${timer(key)}`;
@@ -325,13 +342,21 @@ export class Recorder {
   }
 
   #finish(
-    { step, ctx, life, seen }: Running,
+    { step, ctx, life, seen, isDeleted }: Running,
     { part }: TracedCall,
     before: number,
   ): void {
     const { entity } = step;
     if (entity === undefined || seen === undefined) return;
     const now = snapshotsOf(seen.state);
+    const room = { ...wholeState, parts: statePartsMax };
+    step.after = {
+      state: isDeleted ? null : outline(ownState(seen.state), room),
+      changed: [
+        ...changedPaths(seen.durable, now.durable).map((path) => ["durable", ...path]),
+        ...changedPaths(seen.volatile, now.volatile),
+      ],
+    };
     const change = describeChange(seen.durable, now.durable);
     const unrecorded = step.hasRecords ? undefined : change;
     if (change !== undefined) step.changes = true;

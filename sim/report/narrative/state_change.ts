@@ -43,6 +43,10 @@ export function describeChange(
   return changes.join(", ") || undefined;
 }
 
+/** The paths at which two copies differ. */
+export const changedPaths = (before: StateCopy, after: StateCopy): (readonly string[])[] =>
+  changesOf(before, after, []).map(([path]) => path);
+
 /**
  * Describes the fields of an update. A long one shows only what it changes, since most of a
  * collection usually stays the same.

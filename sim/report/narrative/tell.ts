@@ -6,7 +6,7 @@ import { printable } from "../../../core/text/escape.ts";
 import { formatSpan } from "../../../core/text/span.ts";
 import { formatMs } from "../../world/event.ts";
 import { idPattern, nameCut, shortenerOf, type Truncation } from "./abbreviations.ts";
-import { nameOf, type NarratedEntity, type StoryEntry } from "./entry.ts";
+import { nameOf, type NarratedEntity, type StoryEntry, type ToldLine } from "./entry.ts";
 import type { Lapse } from "./focus.ts";
 
 /** How many lines a story has at most, with its title. */
@@ -58,7 +58,7 @@ interface Line {
 }
 
 /** Returns the title and the lines of a story. */
-export function tell(all: readonly StoryEntry[], options: TellOptions): string[] {
+export function tell(all: readonly StoryEntry[], options: TellOptions): ToldLine[] {
   const { focus, room, lapse, abbreviate } = options;
   const isOwn = (entity: NarratedEntity | undefined) =>
     entity !== undefined && (focus.length === 0 || focus.includes(entity));
@@ -89,7 +89,7 @@ export function tell(all: readonly StoryEntry[], options: TellOptions): string[]
     omitted === 0 ? "" : ` (${plural(omitted, "more change")} not shown)`
   }:`;
   const shown = [...lines.filter((line) => kept.has(line)), ...waits];
-  return [title, ...format(shown, isOwn, abbreviate)].map(printable);
+  return [{ text: printable(title) }, ...format(shown, isOwn, abbreviate)];
 }
 
 /**
@@ -289,7 +289,7 @@ function format(
   lines: readonly Line[],
   isOwn: IsOwn,
   abbreviate: TellOptions["abbreviate"],
-): string[] {
+): ToldLine[] {
   const brief = (text: string): string => abbreviate(text).replaceAll(/\s+/gu, " ");
   const parts = lines.flatMap(({ entries }) => entries.flatMap(partsOf)).map(brief);
   const shortenPart = shortenerOf(parts, partCut);
@@ -300,11 +300,11 @@ function format(
   const names = lines.map(({ entries: [{ entity }] }) => entity ? abbreviate(nameOf(entity)) : "");
   const width = Math.max(0, ...names.map(({ length }) => length));
   return lines.map(({ entries }, index) => {
-    const [{ atUs, skippedMs, entity }] = entries;
+    const [{ atUs, skippedMs, entity, event, after }] = entries;
     const ms = skippedMs - (lines[index - 1]?.entries[0].skippedMs ?? skippedMs);
     const text = `${ms >= 1 ? `(${formatSpan(ms)} pass) ` : ""}${shortTexts[index]}`;
     const name = entity ? `${names[index]?.padEnd(width)}  ` : "";
-    return `${formatMs(atUs).padStart(12)}  ${name}${text}`;
+    return { text: printable(`${formatMs(atUs).padStart(12)}  ${name}${text}`), event, after };
   });
 }
 

@@ -106,7 +106,7 @@ Deno.test("ovid sim: a broken invariant shows the entity that it names, and its 
   assertMatch(stdout, /expected: No order is charged twice/);
   assertMatch(stdout, new RegExp(`\n +orders ${key} +\\{"status":"paying"`));
   assertEquals(new Set(storyIn(stdout).match(/(?<=orders )key\d+/g)), new Set([key]));
-  assertEquals(storyIn(stdout).match(/bank acts, and now has/g)?.length, 2);
+  assertEquals(storyIn(stdout).match(/bank now has/g)?.length, 2);
   assertNotMatch(stdout, ofParts);
 });
 
