@@ -1,7 +1,7 @@
 // Finds the lost disks that a backup, or the folder of a stopped grid, knows of.
 
 import { readGridRecord } from "../../box/journal/grid_record.ts";
-import { nameAgents } from "../change/lost_data.ts";
+import { nameAgents } from "../../core/grid/parts.ts";
 
 /**
  * A sentence for each loss that the box of one of these journals has recorded, and no operator has accepted.

@@ -7,7 +7,8 @@ import type { Deployment } from "../../box/box_options.ts";
 import { isHere } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { OptionNamer } from "../../core/text/option_name.ts";
-import { nameAgents, soleCopiesOn } from "../change/lost_data.ts";
+import { nameAgents } from "../../core/grid/parts.ts";
+import { soleCopiesOn } from "../change/lost_data.ts";
 import { entryOf, type Memory } from "../change/machine_memory.ts";
 import { gridError } from "../error.ts";
 

@@ -4,7 +4,7 @@ import { tableOfBoxes } from "./box_columns.ts";
 import { command } from "./status.ts";
 
 const read = new Set<string | symbol>();
-const status = new Proxy({ upMs: 0, syncMs: null, links: [] }, {
+const status = new Proxy({ upMs: 0, journalBytes: 0, syncMs: null, links: [] }, {
   get: (fields, name) => (read.add(name), fields[name]),
 });
 const [headings] = tableOfBoxes([status]);

@@ -1,7 +1,7 @@
 // `ovid restore`: writes the data of a grid's boxes from a backup.
 
 import { restoreGrid } from "../../admin/restore/restore.ts";
-import { count } from "../../core/text/wording.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { nextCommand } from "../grid/next_command.ts";
 import { readUntil, untilFlag } from "../grid/until.ts";
@@ -54,7 +54,8 @@ No activity starts until you run ovid release GRID, so a copy touches nothing re
       })
     );
     const asOf = time === undefined ? "" : ` as of ${time.toISOString()}`;
-    const restored = `restored the data of ${count(agents.length, "agent")}${asOf}`;
+    const names = [...new Set(agents.map(entryOfData))].sort().join(", ");
+    const restored = `restored the data of ${names || "no agent"}${asOf}`;
     const how = newGroups.length === 0
       ? "start all boxes, without --new"
       : `start all boxes with --new, this once: the replicas of ${

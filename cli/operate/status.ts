@@ -6,7 +6,7 @@ import { textOf, type Words } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/text/wording.ts";
-import type { Grid } from "../../core/grid/grid.ts";
+import { type Grid, ownAgentsOn } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
@@ -71,7 +71,7 @@ With --wait, a script can restart one box after another. A handler that keeps th
 
 To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow
 if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.
-JOURNAL and STORES are the sizes of its data, and FREE is the room that is left on their disk.`,
+DATA is the size of its journal and stores, and FREE is the room that is left on their disk.`,
   operands: [1, 2],
   hasDefaultGrid: true,
   alternatives: [["live", "ready", "json"], ["live", "ready", "watch", "strict"]],
@@ -253,8 +253,12 @@ export function asText(look: GridObservation, lineOf: LineOf, showsParts: boolea
     ...listPending(reports.map((each) => ({ ...each, agent: whole.nameOf(each) }))),
     ...pointToWork(reports.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),
   ];
+  // A box counts every part as an agent.
+  const counted = boxes.map((status) =>
+    showsParts ? status : { ...status, agents: ownAgentsOn(grid, status.box).size }
+  );
   return [
-    ...inColumns(tableOfBoxes(boxes)),
+    ...inColumns(tableOfBoxes(counted)),
     ...agents.length === 0 ? [] : ["", ...inColumns([["AGENT", "BOX", "STATUS"], ...agents])],
     ...pending.length === 0 ? [] : ["", ...pending],
     ...remarks.length === 0 ? [] : ["", ...remarks],

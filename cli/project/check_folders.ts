@@ -2,14 +2,13 @@
 // has their agent on another box. The check then fails, unless other replicas have those data too.
 
 import { join } from "@std/path";
-import { nameAgents } from "../../admin/change/lost_data.ts";
 import { folderNames } from "../../admin/folders.ts";
 import type { RunnableGrid } from "../../admin/load.ts";
 import { groupsOf } from "../../box/groups.ts";
 import { isFolder } from "../../box/if_there.ts";
 import { needsData } from "../../core/contract/keeps_data.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
-import { entryOfData } from "../../core/grid/parts.ts";
+import { entryOfData, nameAgents } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { DataVerdict } from "./check_data.ts";
 

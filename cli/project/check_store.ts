@@ -3,6 +3,7 @@
 
 import { type FieldPass, readOnlyStorage } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
+import { describeOwner } from "../../core/grid/parts.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
@@ -117,7 +118,9 @@ export function checkRows(instance: AgentInstance, states: StoredStates, checks:
   const tried = tryEntities(instance, states, checks);
   // Only unique values that exceed their memory limit need further passes.
   const passes = [tried];
-  checks.entities.addDuplicates(() => passes.pop() ?? readAgain(entry.id, states, tell));
+  checks.entities.addDuplicates(() =>
+    passes.pop() ?? readAgain(describeOwner(entry.id), states, tell)
+  );
   finish(tried);
   if (data === undefined) return;
   // Loading the replica has not checked the entities that exist only in its log.
@@ -130,7 +133,7 @@ export function checkRows(instance: AgentInstance, states: StoredStates, checks:
       // Reading a lost row throws its error.
       for (const [key, value] of rows) if (value === null) data.rows.get(table, key);
       count += rows.length;
-      tell(() => `checked ${count} rows of the table ${table} of ${entry.id}`);
+      tell(() => `checked ${count} rows of the table ${table} of ${describeOwner(entry.id)}`);
     }
   }
 }
@@ -169,7 +172,7 @@ function* tryEntities(
       fields?.add(key);
       continue;
     }
-    tell(() => `tried ${count} of ${states.size} entities of ${entry.id}`);
+    tell(() => `tried ${count} of ${states.size} entities of ${describeOwner(entry.id)}`);
     try {
       const { state, json } = load(key);
       // A kept `ctx.request` is a string with quotes, so its JSON has backslashes.
@@ -187,8 +190,10 @@ function* tryEntities(
   }
   const faults = [
     failures > 0 &&
-    `Cannot read ${failures} of ${count} entities of agent ${entry.id}. The first: ${first}`,
-    lost.length > 0 && `Agent ${entry.id} has lost ${listLost(lost)}`,
+    `Cannot read ${failures} of ${count} entities of agent ${
+      describeOwner(entry.id)
+    }. The first: ${first}`,
+    lost.length > 0 && `Agent ${describeOwner(entry.id)} has lost ${listLost(lost)}`,
   ].filter(Boolean);
   if (faults.length > 0) throw new Error(faults.join(". "));
   if (data !== undefined && count !== states.size) {

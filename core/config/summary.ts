@@ -1,14 +1,14 @@
 // Summarises what a grid would run: its boxes, their agents, and the targets of each agent.
 
-import { type AgentEntry, agentsOf, type Grid, type Target } from "../grid/grid.ts";
+import { assert } from "../error.ts";
+import { type AgentEntry, type Grid, ownAgentsOn, type Target } from "../grid/grid.ts";
+import { roleOf, wholeType } from "../grid/parts.ts";
 import type { LookUp } from "./shape.ts";
 import { count, inColumns, plural } from "../text/wording.ts";
 
 /**
  * The boxes of a grid with their agents, types and routes, as lines of text without a line feed at the end. The
- * same grid gives the same text.
- *
- * @param nameOf Gives the agent that a part belongs to, so that an agent with `boxes` counts once.
+ * same grid gives the same text. An agent with `boxes` has a line on each of them.
  *
  * @example
  * ```text
@@ -21,19 +21,15 @@ import { count, inColumns, plural } from "../text/wording.ts";
  *   300  kvs_replica            200 -> 200 port 2
  * ```
  */
-export function summariseGrid(
-  grid: Grid,
-  lookUp: LookUp,
-  nameOf: (id: string) => string = (id) => id,
-): string {
-  const rows = grid.boxes.map((box) =>
-    agentsOf(grid, box).flatMap((entry) => rowsOf(entry, lookUp))
+export function summariseGrid(grid: Grid, lookUp: LookUp): string {
+  const own = grid.boxes.map((box) => [...ownAgentsOn(grid, box)]);
+  const rows = own.map((agents) =>
+    agents.flatMap(([name, entries]) => rowsOf(name, entries, lookUp))
   );
   const lines = inColumns(rows.flat());
-  const agents = new Set(grid.agents.keys().map(nameOf)).size;
-  const parts = agents === grid.agents.size ? "" : `, running as these ${grid.agents.size} parts`;
+  const agents = new Set(own.flat().map(([name]) => name)).size;
   return [
-    `${count(agents, "agent")} in ${plural(grid.boxes.length, "box", "boxes")}${parts}`,
+    `${count(agents, "agent")} in ${plural(grid.boxes.length, "box", "boxes")}`,
     ...grid.boxes.flatMap((box, index) => [
       box,
       ...lines.splice(0, rows[index]?.length).map((line) => `  ${line}`),
@@ -42,13 +38,18 @@ export function summariseGrid(
 }
 
 /** The lines of an agent: id, type, devices, route. Its further routes stand below the first. */
-function rowsOf(entry: AgentEntry, lookUp: LookUp): string[][] {
-  const shape = lookUp(entry.type);
+function rowsOf(name: string, entries: readonly AgentEntry[], lookUp: LookUp): string[][] {
+  const [entry] = entries;
+  assert(entry !== undefined, "an agent on a box has an entry");
+  const type = wholeType(entry.type);
+  const shape = lookUp(type);
   const devices = shape !== undefined && "devices" in shape ? shape.devices ?? [] : [];
   const routes = [...entry.routes].map(([virtual, targets]) =>
     `${virtual} -> ${describeTargets(targets)}`
   );
-  const first = [entry.id, entry.type, devices.join(" "), routes[0] ?? ""];
+  const replicas = entries.length === 1 ? "replica" : `replicas of ${entries.length} shards`;
+  const title = roleOf(entry.type) === "executor" ? `${name} (${replicas})` : name;
+  const first = [title, type, devices.join(" "), routes[0] ?? ""];
   return [first, ...routes.slice(1).map((route) => ["", "", "", route])];
 }
 

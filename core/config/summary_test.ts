@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { parseGrid } from "./parse.ts";
 import type { LookUp } from "./shape.ts";
@@ -10,7 +10,7 @@ const lookUp: LookUp = (type) =>
 function summary(file: unknown, find: LookUp = lookUp): string[] {
   const { grid } = parseGrid(JSON.stringify(file), "g.json");
   assert(grid !== undefined);
-  return summariseGrid(grid, find, (id) => id.split("/")[0]).split("\n");
+  return summariseGrid(grid, find).split("\n");
 }
 
 Deno.test("summariseGrid: shows boxes, agents, types, devices and every target, aligned", () => {
@@ -39,12 +39,25 @@ Deno.test("summariseGrid: omits the column of devices if no agent has one", () =
   assertEquals(summary(grid, () => ({ error: "not there" })), lines);
 });
 
-Deno.test("summariseGrid: counts an agent with boxes and shards once", () => {
+Deno.test("summariseGrid: shows an agent with boxes and shards once on each box", () => {
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
-  const [heading] = summary({
+  const lines = summary({
     orders: { type: "order", boxes, shard: { by: "key", into: 4 } },
     stock: { type: "stock", boxes },
     web: { type: "dummy", box: boxes[0] },
   });
-  assertMatch(heading, /^3 agents in 3 boxes, running as these \d\d parts$/);
+  const replicas = [
+    "  orders (replicas of 4 shards)  order",
+    "  stock (replica)                stock",
+  ];
+  assertEquals(lines, [
+    "3 agents in 3 boxes",
+    boxes[0],
+    ...replicas,
+    "  web                            dummy",
+    boxes[1],
+    ...replicas,
+    boxes[2],
+    ...replicas,
+  ]);
 });

@@ -3,7 +3,16 @@
 import type { Json } from "../data/data.ts";
 import type { Handover } from "./handover.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
-import { formerOf, groupOf, importerOf, nameOfProxy, proxyOn, roleOf, wholeType } from "./parts.ts";
+import {
+  agentOfGroup,
+  formerOf,
+  groupOf,
+  importerOf,
+  nameOfProxy,
+  proxyOn,
+  roleOf,
+  wholeType,
+} from "./parts.ts";
 
 /** One agent behind a virtual destination, and the port at which text reaches it. */
 export interface Target {
@@ -132,6 +141,23 @@ export function diskNameOf({ id, type }: AgentEntry): AgentId {
 /** The name that an agent has in its grid file. For an executor, that of the agent that it runs. */
 export function ownNameOf({ id, type, attrs }: AgentEntry): AgentId {
   return roleOf(type) === "executor" ? attrs.name as AgentId : id;
+}
+
+/**
+ * The agents of the grid file that live on a box, each with its entries there. An agent with
+ * `boxes` has an executor for each of its shards, and its other parts are left out.
+ */
+export function ownAgentsOn(grid: Pick<Grid, "agents">, box: string): Map<string, AgentEntry[]> {
+  const entries = grid.agents.values().filter((entry) => entry.box === box).toArray();
+  const isExecutor = ({ type }: AgentEntry) => roleOf(type) === "executor";
+  const groups = new Set(entries.filter(isExecutor).map(({ id }) => groupOf(id)));
+  // A client has no role of its own, and is known by its group.
+  const isPart = ({ id, type }: AgentEntry) =>
+    roleOf(type) !== undefined || groups.has(groupOf(id));
+  return Map.groupBy(
+    entries.filter((entry) => isExecutor(entry) || !isPart(entry)),
+    (entry) => isExecutor(entry) ? agentOfGroup(groupOf(entry.id)) : entry.id,
+  );
 }
 
 /** The box of sandboxed agents, as the host of the other agents sees it. */

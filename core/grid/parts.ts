@@ -173,3 +173,14 @@ export function keepsDataOf(id: string, group: string): boolean {
 export function entryOfData(id: string): string {
   return replicaPattern.test(id) || /\/[cgrs]\d+$/.test(id) ? agentOfGroup(groupOf(id)) : id;
 }
+
+/**
+ * What a command calls the agent that has data under this name. Users know a replica or a client by
+ * its group, as `votes` or `votes (shard 2 of 4)`.
+ */
+export const describeOwner = (id: string): string =>
+  entryOfData(id) === id ? id : describeGroup(groupOf(id));
+
+/** Lists the owners of data, each once. */
+export const nameAgents = (ids: readonly string[]): string =>
+  [...new Set(ids.map(describeOwner))].join(", ");

@@ -26,6 +26,7 @@ import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { describeGroup, executorName, partType, replicaPartOf } from "../../../core/grid/parts.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import { isStoreError, storeError } from "../../../core/store.ts";
+import { count } from "../../../core/text/wording.ts";
 import type { DumpedAgent } from "./agent.ts";
 import { type DumpSource, mixedVersions, requireVersion } from "./places.ts";
 import { offlineGroup } from "../group.ts";
@@ -123,7 +124,7 @@ function agree(group: OfflineOptions, { name, images }: DumpSource): AgreedLogs 
   } catch (error) {
     if (!(error instanceof NoMajority)) throw error;
     throw new Error(
-      `the data of ${[...images.keys()].join(", ")} are no majority of ${describeGroup(name)}. ` +
+      `the data of ${count(images.size, "replica")} are no majority of ${describeGroup(name)}. ` +
         "Add the folders of the other boxes. If they are lost, restore the grid first, as docs/reference/recovery.md says",
     );
   }

@@ -3,7 +3,7 @@
 import { basename, dirname, join } from "@std/path";
 import type { CompactionPass, FailureCount } from "../../../core/contract/compaction.ts";
 import { messageOf } from "../../../core/error.ts";
-import { entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
+import { describeOwner, entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
 import { agentsOf } from "../../../core/grid/grid.ts";
 import { reservedBytesOf } from "../../../core/host/disk/free_space.ts";
 import { exists, ignoreMissing, isLink } from "../../if_there.ts";
@@ -150,14 +150,16 @@ async function rewriteStore(
 ): Promise<void> {
   const data = job.host.stored.keys().find(({ store }) => store.name === name);
   if (data?.isStopped) throw new Error("it is damaged; try again once its replica has a new copy");
-  job.progress = `rewriting ${name}`;
+  const owner = data && job.host.stored.get(data);
+  const what = owner === undefined ? name : `the store of ${describeOwner(owner)}`;
+  job.progress = `rewriting ${what}`;
   await requireFreeSpace(job, folder, name);
   const { damaged = 0 } = await stores.folder?.rewrite(name, {
     signal: job.signal,
     async onProgress({ rows, total, isComplete, waitsForReader }) {
       job.progress = waitsForReader
-        ? `waiting for a backup or another reader of ${name}`
-        : `rewriting ${name}: ${rows} of ${Math.max(rows, total)} rows`;
+        ? `waiting for a backup or another reader of ${what}`
+        : `rewriting ${what}: ${rows} of ${Math.max(rows, total)} rows`;
       if (!isComplete) await requireFreeSpace(job, folder, name);
     },
   }) ?? {};

@@ -220,6 +220,6 @@ Deno.test("ovid check expands the entries of a composite in its sandbox", async 
     projectPath("examples", "own_agent", "shop.json"),
   ]);
   assertEquals([code, stderr], [0, ""]);
-  assertStringIncludes(stdout, "2 agents in 3 boxes, running as these 13 parts");
+  assertStringIncludes(stdout, "2 agents in 3 boxes\n");
   assertStringIncludes(stdout, "shop/till ");
 });

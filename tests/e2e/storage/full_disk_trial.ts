@@ -122,7 +122,7 @@ try {
     takeAllRoom();
     const { stdout, stderr } = await ovid(["status", "grid.json"], { cwd });
     console.log(stdout);
-    return /STORES +FREE[^]*has a disk that is full/.test(stdout + stderr);
+    return /DATA +FREE[^]*has a disk that is full/.test(stdout + stderr);
   });
   const backup = await ovid(["backup", "grid.json", "copy"], { cwd });
   assertEquals(backup.code, 0, backup.stderr);

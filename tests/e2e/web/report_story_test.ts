@@ -66,7 +66,7 @@ const trip = `
     activities: { book: { input: z.null(), output: z.null() } },
     *run(flow) {
       yield* flow.run("book", null);
-      yield* flow.sleep(60_000);
+      yield* flow.sleep(10);
       yield* flow.run("book", null);
       throw new TypeError("booked twice");
     },
@@ -229,14 +229,18 @@ for (const [name, place] of Object.entries(places)) {
     Deno.writeTextFileSync(workspace.file("trip.ts"), trip);
     const grid = { trips: { type: "./trip.ts", ...place } };
     Deno.writeTextFileSync(workspace.file("grid.json"), JSON.stringify(grid));
-    await withStory(workspace, ["grid.json", "1", "--without=all"], async (page) => {
-      const shown = await clickLines(page);
-      const statuses = [/step 1: run book/, /\(sleep\) is over/, /STUCK/].map((step) =>
-        /status "(\w+)"/.exec(shown.find(({ line }) => step.test(line))?.state ?? "")?.[1]
-      );
-      assertEquals(statuses, ["running", "running", "stuck"]);
-      assertMatch(shown.at(-1)?.line ?? "", /STUCK/);
-    });
+    await withStory(
+      workspace,
+      ["grid.json", "1", "--without=all", "--set=clients=2,requests=5"],
+      async (page) => {
+        const shown = await clickLines(page);
+        const statuses = [/step 1: run book/, /\(sleep\) is over/, /STUCK/].map((step) =>
+          /status "(\w+)"/.exec(shown.find(({ line }) => step.test(line))?.state ?? "")?.[1]
+        );
+        assertEquals(statuses, ["running", "running", "stuck"]);
+        assertMatch(shown.at(-1)?.line ?? "", /STUCK/);
+      },
+    );
   });
 }
 

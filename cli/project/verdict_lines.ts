@@ -1,0 +1,33 @@
+// The lines of `ovid check --data` about the data of each box.
+
+import { describeOwner } from "../../core/grid/parts.ts";
+import { printable } from "../../core/text/escape.ts";
+import { count } from "../../core/text/wording.ts";
+import type { DataVerdict } from "./check_data.ts";
+
+const entitiesShownMax = 100;
+
+/** One line for each agent or shard on a box, however many parts have its data, and its problems. */
+export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
+  const ownerOf = ({ agent = "" }: DataVerdict) => describeOwner(agent);
+  const titleOf = (verdict: DataVerdict) => `${ownerOf(verdict)} on ${verdict.box}`;
+  /** Who first had each list of entities. The replicas of a group usually have the same one. */
+  const listed = new Map<string, string>();
+  return [...Map.groupBy(verdicts, titleOf)].flatMap(([title, parts]) => {
+    const [first] = parts;
+    if (first === undefined) return [];
+    const faults = parts.flatMap(({ fault }) => fault ?? []);
+    const records = parts.reduce((sum, { records = 0 }) => sum + records, 0);
+    const fine = `${ownerOf(first)} can read its data, ${count(records, "record")}`;
+    const entities = parts.flatMap(({ entities = [] }) => entities);
+    const list = entities.slice(0, entitiesShownMax)
+      .map(({ key, problem }) => printable(`  ${JSON.stringify(key)}: ${problem}`)).join("\n");
+    const earlier = listed.getOrInsert(list, title);
+    return [
+      ...(faults.length === 0 ? [fine] : faults).map((text) => `${first.box}: ${text}`),
+      ...parts.flatMap(({ warning }) => warning === undefined ? [] : `  warning: ${warning}`),
+      ...entities.length === 0 ? [] : [earlier === title ? list : `  as for ${earlier}`],
+      ...entities.length > entitiesShownMax ? [`  --json names ${entities.length} of them`] : [],
+    ];
+  });
+}
