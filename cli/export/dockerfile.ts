@@ -57,6 +57,10 @@ function installerOf(folder: string): Installer | undefined {
     const install = `${npx} pnpm@${versionOf("pnpm", "12")} install --prod --frozen-lockfile`;
     return { install, add: `${add} --save-prod ./ARCHIVE`, ovid };
   }
+  if (["bun.lock", "bun.lockb"].some((name) => exists(join(folder, name)))) {
+    const install = `${npx} bun@${versionOf("bun", "1")} install --production --frozen-lockfile`;
+    return { install: `${install} && rm -rf ~/.bun`, add: `${add} ovid@file:ARCHIVE`, ovid };
+  }
   const yarnLock = textIfThere(join(folder, "yarn.lock"));
   if (yarnLock === undefined) return undefined;
   const install = yarnLock.includes("# yarn lockfile v1")
@@ -131,7 +135,7 @@ export function writeDockerFiles(gridFile: string): string[] {
   const installer = folder && installerOf(folder);
   if (!folder || !installer) {
     throw refuse(
-      "there is no lock file of npm, pnpm or Yarn beside the grid or above it; run npm install",
+      "there is no lock file of npm, pnpm, Yarn or Bun beside the grid or above it; run npm install",
     );
   }
   if (!/^(file:|\.\/)(?!\.\.|\/)|^https?:/.test(`${installer.ovid}`)) {
@@ -157,7 +161,7 @@ export function lockWarning(folder: string): string | undefined {
   if (!/^RUN npm ci\b/m.test(textOf(file)) || locks.some(exists)) return undefined;
   const advice = installerOf(folder) === undefined
     ? "run npm install"
-    : "for pnpm or Yarn, run ovid export dockerfile GRID";
+    : "for pnpm, Yarn or Bun, run ovid export dockerfile GRID";
   return `${file} needs a package-lock.json; ${advice}, and export again`;
 }
 

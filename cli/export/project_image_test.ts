@@ -61,6 +61,7 @@ Deno.test("writeDockerFiles() moves a new service to the package manager of its 
   for (
     const [name, text, packageManager, command] of [
       ["pnpm-lock.yaml", "", "pnpm@10.1.0+sha512.ab", / pnpm@10.1.0 install/],
+      ["bun.lock", "{}", "bun@1.3.0", / bun@1.3.0 install --production --frozen-lockfile/],
       ["yarn.lock", "# yarn lockfile v1", undefined, / yarn@1 install/],
       [
         "yarn.lock",
