@@ -100,7 +100,7 @@ const eventsAt = (
   atUs: number,
 ): Range => [eventAt(run, atUs), eventAt(run, atUs + 1)];
 
-/** The events that show an event of the whole trace. Without internals, these are none or several. */
+/** The events that show an event of the whole trace. Hiding the internals may drop or split it. */
 function eventsFrom({ events }: ViewedRun, event: number): Range {
   const before = (end: number) =>
     countBefore(events.length, (at) => (events[at]?.origin ?? at) < end);
