@@ -22,6 +22,12 @@ export type RepairRefusal = { readonly error: string; readonly choices: readonly
 /** A run does not know the path of its grid file, so its commands have a placeholder. */
 export const commandStart = "  ovid send GRID ";
 
+/** The line of a refusal above the calls with which steps can be paired. */
+export const pairAdvice =
+  'To let a step stand, give its call in "pair", or 0 if the code has dropped it. The code makes these calls:';
+
+export const asksForPairs = ({ error }: RepairRefusal): boolean => error.includes(pairAdvice);
+
 /** The choices in a run's answer. Many refusals offer none. */
 export const choicesOf = ({ choices }: Readonly<Record<string, unknown>>): RepairChoice[] =>
   Array.isArray(choices) ? choices : [];

@@ -45,6 +45,8 @@ export interface RepairPlan {
   /** The other inputs that the code now gives those steps, where no made-up result is involved. */
   readonly newInputs?: ReadonlyMap<number, Json | undefined>;
   readonly unpaired?: readonly Unpaired[];
+  /** The ids of the steps that may be undos, also of those that the operator has named. */
+  readonly undos?: ReadonlySet<number>;
   /** Set if an operator must choose the clock first: how the code goes on by each. */
   readonly paths?: Readonly<Record<RepairClock, ReplayPreview>>;
 }
@@ -279,9 +281,12 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): R
   // A step that the code takes when a new step fails protects that new step, as the release of a
   // lock does. It has already run, so the new step would go without that protection.
   const isAhead = seen.unmatched.length + seen.later.length > 0;
+  const undos = new Set<number>();
   if (isAhead && seen.certain.some(mayFail)) {
     for (const { earlier } of preview(workflow, run, key, plan.matching, "failing").later) {
-      if (earlier && !isWait(earlier) && isUnnamed(earlier)) doubt(earlier, "undo");
+      if (earlier === undefined || isWait(earlier)) continue;
+      undos.add(earlier.id);
+      if (isUnnamed(earlier)) doubt(earlier, "undo");
     }
   }
   for (const step of ifKept.unmatched.filter(mustComeAgain)) doubt(step, "missing");
@@ -291,7 +296,7 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): R
       earlier && doubts.get(earlier.id) === "otherArguments" ? [[earlier.id, inputOf(command)]] : []
     ),
   );
-  return { ...plan, doubts, newInputs, unpaired };
+  return { ...plan, doubts, newInputs, unpaired, undos };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import {
   commandStart,
+  pairAdvice,
   type RepairChoice,
   type RepairClock,
   type StepNames,
@@ -150,21 +151,29 @@ type Line = string | RepairChoice;
 
 export function describeDoubts(
   refused: Refused,
-  { doubts, newInputs, unpaired = [] }: RepairPlan,
+  { doubts, newInputs, unpaired = [], undos }: RepairPlan,
 ): RefusedRepair {
   const found = placed(refused.run, doubts);
   const ids = listedIds(refused.run);
+  const namedUndos = refused.redo.filter((at) => undos?.has(ids[at] ?? -1));
   const these = found.length === 1 ? "this step" : "these steps";
   const whyOf = (at: number, reason: Reason) =>
     [reasons[reason], ...shownValue("now", newInputs?.get(ids[at] ?? -1))].join(", ");
   return refusalOf(refused, [
     `name ${these} in "keep"${unpaired.length === 0 ? "" : ', in "pair"'} or in "redo"`,
     ...linesOf(refused, found.map(([at, reason]) => [at, whyOf(at, reason)])),
-    ...unpaired.length === 0 ? verdictChoices(refused, found) : pairChoices(refused, unpaired),
+    ...unpaired.length === 0
+      ? verdictChoices(refused, found, namedUndos)
+      : pairChoices(refused, unpaired),
   ]);
 }
 
-function verdictChoices(refused: Refused, found: readonly (readonly [number, Reason])[]): Line[] {
+/** @param namedUndos The steps that may be undos, and that the operator already redoes. */
+function verdictChoices(
+  refused: Refused,
+  found: readonly (readonly [number, Reason])[],
+  namedUndos: readonly number[],
+): Line[] {
   const listed = listedSteps(refused.run);
   const stepsFor = (...wanted: Reason[]) =>
     found.filter(([, reason]) => wanted.includes(reason)).map(([at]) => at);
@@ -173,26 +182,28 @@ function verdictChoices(refused: Refused, found: readonly (readonly [number, Rea
   const withResult = steps.filter((at) => !withoutResult.has(at));
   const them = steps.length === 1 ? "it" : "them";
   const undos = stepsFor("undo", "missing").filter((at) => !isWait(listed[at] as RunStep));
-  const redone = new Set(refused.redo);
-  const listedToo = new Set(steps);
+  const allUndos = new Set(undos.length === 0 ? [] : [...undos, ...namedUndos]);
+  const lastUndo = allUndos.values().reduce((last, at) => Math.max(last, at), 0);
   const effects = [...refused.run.steps.keys()].filter((at) =>
-    at < (undos[0] ?? 0) && !isWait(listed[at] as RunStep) && listed[at]?.end?.[0] === "done"
+    at < lastUndo && !allUndos.has(at) && !isWait(listed[at] as RunStep) &&
+    listed[at]?.end?.[0] === "done"
   );
-  // Each undo needs a step of its own among those that run again.
-  const lacking = undos.length - effects.filter((at) => redone.has(at) || listedToo.has(at)).length;
-  const standing = effects.filter((at) => !redone.has(at) && !listedToo.has(at));
-  const undoing = lacking > 0 && standing.length > 0
-    ? undoChoices(refused, steps, standing, lacking)
+  const redone = new Set([...refused.redo, ...steps]);
+  const standing = effects.filter((at) => !redone.has(at));
+  // Each undo needs a step of its own among those that run again. At least this many lack one.
+  const lacking = allUndos.size - (effects.length - standing.length);
+  const undoing = standing.length > 0
+    ? undoChoices(refused, steps, standing, { undos: allUndos.size, lacking })
     : [];
   const hasUndo = stepsFor("undo").length > 0;
   // After a refund, to keep it or to redo it alone would finish the order unpaid.
-  if (hasUndo && undoing.length > 0) return undoing;
+  if (hasUndo && lacking > 0 && undoing.length > 0) return undoing;
   const toKeep = `${
     undoing.length === 0 ? "To" : "Otherwise, to"
   } let ${them} stand, even for other arguments:`;
-  const toRedo = `To run ${
-    undoing.length === 0 ? "" : "only "
-  }${them} again if the code asks for ${them}`;
+  const toRedo = undoing.length === 0
+    ? `To run ${them} again if the code asks for ${them}`
+    : `If none of those steps is undone, to run only ${them} again if the code asks for ${them}`;
   return [
     ...undoing,
     ...withResult.length === 0 || hasUndo
@@ -203,19 +214,28 @@ function verdictChoices(refused: Refused, found: readonly (readonly [number, Rea
   ];
 }
 
-/** The choices that redo `steps` together with `count` of the earlier ones, which they may have undone. */
-function undoChoices(refused: Refused, steps: number[], earlier: number[], count: number): Line[] {
+/**
+ * The choices that redo `steps` together with the `earlier` ones, which they may have undone. Ovid
+ * cannot tell which step an undo has undone, so several undos get a choice only if it leaves no
+ * earlier step out, and needs them all.
+ */
+function undoChoices(
+  refused: Refused,
+  steps: number[],
+  earlier: number[],
+  { undos, lacking }: { readonly undos: number; readonly lacking: number },
+): Line[] {
   const linesFor = (undone: number[]) => linesOf(refused, undone.map((at) => [at]));
   const choiceFor = (
     undone: number[],
   ) => [...linesFor(undone), choiceOf(refused, [], [...undone, ...steps])];
-  if (count === 1) {
+  if (undos === 1) {
     return [
       `If ${steps.length === 1 ? "it" : "one of them"} has undone an earlier step, redo both:`,
       ...earlier.slice(-shownMax.undone).reverse().flatMap((at) => choiceFor([at])),
     ];
   }
-  return earlier.length <= count
+  return earlier.length <= Math.max(1, lacking)
     ? ["If they have undone these earlier steps, redo them all:", ...choiceFor(earlier)]
     : [
       "Redo them together with each of these earlier steps that they have undone:",
@@ -236,7 +256,7 @@ function pairChoices(refused: Refused, unpaired: readonly Unpaired[]): Line[] {
   );
   const choice = choiceOf(refused, [], []);
   return [
-    'To let a step stand, give its call in "pair", or 0 if the code has dropped it. The code makes these calls:',
+    pairAdvice,
     ...calls,
     ...pairs.length < unpaired.flatMap(({ steps }) => steps).length ? [] : [
       `If ${
