@@ -36,6 +36,12 @@ export function statusOfSetAside(
   return `${before}, ${isRedone ? "redone" : "set aside"}`;
 }
 
+/** The entry of a run that has been cancelled, and has not ended yet. */
+export const pendingCancel = { name: "cancel", status: "pending" } as const;
+
+export const isPendingCancel = ({ name, status }: TimelineEntry): boolean =>
+  name === pendingCancel.name && status === pendingCancel.status;
+
 const repairableStatuses: ReadonlySet<string> = new Set(
   [undefined, ...stepOutcomes].flatMap((outcome) => [
     statusOfStep(outcome),

@@ -71,6 +71,9 @@ export const workActions = ["retry", "hold", "release", "cancel", "resolve"] as 
 /** What an operator can do with pending work. */
 export type WorkAction = "retry" | "hold" | "release" | "cancel" | "resolve";
 
+/** Asks for the fields that only the console shows. A box of 0.6.0 ignores it. */
+type ConsoleOption = { readonly forConsole?: boolean };
+
 /** The fields of each question. */
 export interface Inspections {
   "ovid.list": Paging & Filter & {
@@ -93,14 +96,14 @@ export interface Inspections {
     readonly sum?: string | undefined;
     readonly resume?: CountPlace;
   };
-  "ovid.entities": Inspections["ovid.list"] & {
+  "ovid.entities": Inspections["ovid.list"] & ConsoleOption & {
     readonly prefix?: string;
     readonly failing?: boolean;
     /** Asks for `sortable` and `hasSearch` too, for a caller that has no definition. */
     readonly withSortable?: boolean;
   };
   /** With `value`, the id of a preview, the result has only that value, as a whole. With `from`, its timeline begins at that entry. */
-  "ovid.entity": {
+  "ovid.entity": ConsoleOption & {
     readonly key: string;
     readonly value?: string;
     readonly from?: number;
@@ -116,7 +119,11 @@ export interface Inspections {
     readonly by?: string;
   };
   /** The work that has an error, also of an agent without `keyedBy`. */
-  "ovid.failing": Paging & { readonly name?: string };
+  "ovid.failing": Paging & ConsoleOption & {
+    readonly name?: string;
+    /** Lists only the failures that no handler has taken, or instead the held work, with or without an error. */
+    readonly only?: "unhandled" | "held";
+  };
   "ovid.work": {
     readonly action: WorkAction;
     /** The id of the work. With the `key` of its entity, only one shard is asked. */
@@ -160,6 +167,8 @@ export interface Results {
     readonly isHeldByRestore?: true;
     readonly limits?: readonly ActivityLimit[];
     readonly blocked?: readonly BlockedWork[];
+    /** With `forConsole`: all activities that the agent declares. */
+    readonly activities?: readonly ActivityLoad[];
   };
   /** The work as it was before; missing if none has this id. */
   "ovid.work": {
@@ -175,6 +184,9 @@ export interface Results {
 
 /** Stands for the name of an activity in a `release` with `isAll`, which then ends the hold of a restore. */
 export const restoreHold = "ovid.restore";
+
+/** How many pieces of work of an activity run an attempt, or wait for one. */
+export type ActivityLoad = { readonly name: string; readonly pending: number };
 
 /** An operator's hold on all work of an activity. */
 export type ActivityHold = {
@@ -256,8 +268,10 @@ export type EntitySummary = ItemAnswer & {
   readonly key: string;
   /** Missing if the agent has no `index`. */
   readonly index?: IndexedFields;
-  /** The first of its work that has an error. */
+  /** The first of its work that has an error. With `forConsole`, not a failure that a handler has taken. */
   readonly failing?: WorkView;
+  /** With `forConsole`: the name of the first of its work that is held. */
+  readonly held?: string;
   /** Only in a list of failing entities: why the code cannot use its state. */
   readonly problem?: string;
 };
@@ -309,6 +323,8 @@ export type EntityView = TimelineView & {
   readonly exists: boolean;
   /** Set if it is a stored run of a workflow. */
   readonly isRun?: true;
+  /** With `forConsole`: why no repair can reopen a run that has ended. */
+  readonly whyFinal?: string;
   /** Maps, Sets and the like are written as in a snapshot. Missing if it is not stored, or `problem` says why. */
   readonly state?: Json;
   readonly problem?: string;
@@ -347,6 +363,22 @@ export const correctionTexts = {
   partial: "The state is large, so this shows only the start of the fields that change.",
 } as const;
 
+/** What an operator can do with a piece of work, and what that would end or repeat. */
+export type WorkOffer = {
+  /** The actions that the agent accepts now, and that have an effect. */
+  readonly actions: readonly WorkAction[];
+  /** Set if it is held by its id, whether or not its whole activity is held too. */
+  readonly hasOwnHold?: true;
+  /** Set if it has its outcome, which no handler has taken yet. */
+  readonly hasOutcome?: true;
+  /** Set if it has succeeded with an unusable result, so that a retry runs it a second time. */
+  readonly wouldRepeat?: true;
+};
+
+/** Whether any hold applies to the next attempt of some work. */
+export const isOnHold = ({ status, isActivityHeld, isHeldByRestore }: WorkView): boolean =>
+  status === "held" || (status !== "givenUp" && (isActivityHeld ?? isHeldByRestore ?? false));
+
 /** An alarm, an activity, a durable question, or a request that nothing can answer. */
 export type WorkView = {
   readonly id: string;
@@ -378,6 +410,8 @@ export type WorkView = {
   readonly to?: string;
   /** The activity's input, or the question; missing if it is long. */
   readonly input?: Json;
+  /** Set with `forConsole`. */
+  readonly offer?: WorkOffer;
 };
 
 /** The field of a question on its way through the shards, and the field of a result that has the question for the next one. */

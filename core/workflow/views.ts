@@ -1,6 +1,6 @@
 // Read-only views of a run's state, for operators and checks.
 
-import { statusOfSetAside, statusOfStep } from "../contract/step_entries.ts";
+import { pendingCancel, statusOfSetAside, statusOfStep } from "../contract/step_entries.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 import { plural } from "../text/wording.ts";
 import { Execution } from "./execution.ts";
@@ -74,9 +74,7 @@ function cancelOf({ isCancelled, status, since, history, repair }: Run): Timelin
   const detail = deferred === undefined
     ? "the run ends once its code does. Only a cancel with force ends it sooner"
     : "the code gets it once it has come to the steps that a repair has set aside";
-  return at === undefined
-    ? []
-    : [{ name: "cancel", status: "pending", since: at, endedAt: at, detail }];
+  return at === undefined ? [] : [{ ...pendingCancel, since: at, endedAt: at, detail }];
 }
 
 function endOf({ status, since, error, line }: Run): TimelineEntry[] {

@@ -4,6 +4,7 @@
 
 import { cancelledResult } from "../../contract/activity.ts";
 import type { Json } from "../../data/data.ts";
+import { ownValue } from "../../data/record.ts";
 import {
   type Inspections,
   restoreHold,
@@ -41,10 +42,8 @@ export function actOnWork(
   // The dedup table stores this answer, and a stack is never stored.
   const { thrownAt: _, ...before } = viewOfWork(step, id, work);
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
-  const problem = validateGivenUp(step, action, work);
-  if (problem !== undefined) {
-    throw new InspectionRefusal(`${problem}; cancel takes it off the list`);
-  }
+  const problem = validateAction(step, action, work);
+  if (problem !== undefined) throw new InspectionRefusal(problem);
   const wasHeld = work.isHeld === true;
   if (action === "release") {
     if (wasHeld) endHold(step, id, work);
@@ -97,6 +96,23 @@ function isSkipped(step: Step, action: WorkAction, work: Work): boolean {
   return work.error === undefined || replacesResult;
 }
 
+/** Why an action is refused, whatever value it comes with; undefined if it is not. */
+export function validateAction(step: Step, action: WorkAction, work: Work): string | undefined {
+  const { definition } = step.instance;
+  const problem = validateGivenUp(step, action, work);
+  if (problem !== undefined) return `${problem}; cancel takes it off the list`;
+  // Only the hold keeps such an activity from having its effect a second time.
+  if (action === "release" && hasLostResult(work)) {
+    return "it has succeeded, and its result could not be stored; resolve it, or retry runs it again";
+  }
+  if (action !== "cancel") return undefined;
+  // Cancelling would tell the handler that a side effect, such as a payment, has not happened.
+  if (work.result?.ok && validateWork(definition, work) === undefined) {
+    return "it has succeeded, and only its handler is left to run; mend that and retry it, or resolve it";
+  }
+  return work.kind === "alarm" ? ownValue(definition.requiredAlarms, work.name) : undefined;
+}
+
 /**
  * Why an action does not apply to work that has given up; undefined if it does, or for other work.
  */
@@ -112,19 +128,18 @@ function validateGivenUp(step: Step, action: WorkAction, work: Work): string | u
  * or that of a restore.
  */
 function endHold(step: Step, id: string, work: Work): void {
-  // Only the hold keeps such an activity from having its effect a second time.
-  if (hasLostResult(work)) {
-    throw new InspectionRefusal(
-      "it has succeeded, and its result could not be stored; resolve it, or retry runs it again",
-    );
-  }
   step.appendToLedger(["amended", id, { isHeld: null }]);
   retryIfWaiting(step, id, work);
   if (work.kind === "question") askAnew(step, work);
 }
 
 /** Whether work is held because it has succeeded with a result that could not be stored. */
-const hasLostResult = (work: Work): boolean => hasOutcome(work) && work.result === undefined;
+export const hasLostResult = (work: Work): boolean => hasOutcome(work) && work.result === undefined;
+
+/** Whether an activity has a stored result that its schema refuses. */
+export const hasRefusedResult = ({ instance }: Step, work: Work): boolean =>
+  work.kind === "activity" && work.result !== undefined &&
+  !readResult(instance.definition, work.name, work.result).ok;
 
 function retryGivenUp(step: Step, id: string, work: Activity): void {
   let pending: Activity;
@@ -145,9 +160,7 @@ function retryGivenUp(step: Step, id: string, work: Activity): void {
  */
 function retry(step: Step, id: string, work: Work, keepsResult: boolean): void {
   restartAttempt(step, id, "an operator has ended its attempt");
-  const isRefused = work.kind === "activity" && work.result !== undefined &&
-    !readResult(step.instance.definition, work.name, work.result).ok;
-  if (isRefused && !keepsResult) {
+  if (hasRefusedResult(step, work) && !keepsResult) {
     step.appendToLedger(["amended", id, { result: null, starts: null }]);
   }
   releaseWork(step, id, work);
@@ -155,22 +168,9 @@ function retry(step: Step, id: string, work: Work, keepsResult: boolean): void {
 
 function cancel(step: Step, id: string, work: Work): void {
   const { tellsCancelled } = workRulesOf(step.instance.definition);
-  // Cancelling would tell the handler that a side effect, such as a payment, has not happened.
-  if (work.result?.ok && validateWork(step.instance.definition, work) === undefined) {
-    throw new InspectionRefusal(
-      "it has succeeded, and only its handler is left to run; mend that and retry it, or resolve it",
-    );
-  }
-  if (work.kind === "alarm") cancelAlarm(step, work);
+  if (work.kind === "alarm") clearAlarm(step, work.name, work.key);
   else if (!tellsCancelled(work.isGivenUp === true)) endWork(step, id);
   else releaseWork(step, id, work, cancelledResult);
-}
-
-function cancelAlarm(step: Step, { name, key }: Alarm): void {
-  const { requiredAlarms = {} } = step.instance.definition;
-  const reason = requiredAlarms[name];
-  if (typeof reason === "string") throw new InspectionRefusal(reason);
-  clearAlarm(step, name, key);
 }
 
 function fireNow(step: Step, id: string, alarm: Alarm, value: Json = null): void {

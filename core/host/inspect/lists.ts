@@ -14,6 +14,7 @@ import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { ListReads, Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
 import { fieldsIn, filterOf, orderOf, requirePlace } from "./conditions.ts";
+import { heldNameOf } from "./held_work.ts";
 import { IndexReader } from "./index_reader.ts";
 import { type IndexQuery, scanOf } from "./matches.ts";
 import {
@@ -29,7 +30,7 @@ import {
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
 import { findUnplaced } from "./unplaced.ts";
-import { failingEntities, failingOf } from "./views.ts";
+import { failingEntities, firstFailingOf } from "./views.ts";
 
 type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
 
@@ -70,13 +71,15 @@ export function listEntities(
     ...question.fields?.map((field) => index.validateField("fields", field)) ?? [],
   ].filter((problem) => problem !== undefined);
   const hasIndex = step.instance.definition.index !== undefined;
-  const workOf = showsWork ? failingOf(step) : undefined;
+  const workOf = showsWork ? firstFailingOf(step, question) : undefined;
+  const heldOf = showsWork && question.forConsole ? heldNameOf(step) : undefined;
   const summaryOf = (rowKey: string): EntitySummary => {
     const key = textOfRowKey(rowKey);
     if (question.onlyKeys) {
       return index.isUnknown(rowKey, fields) ? { key, error: unindexed } : { key };
     }
-    const work = workOf?.(key, 1)[0];
+    const work = workOf?.(key);
+    const held = heldOf?.(key);
     const problem = failing ? problemOf(step, key) : undefined;
     const asked = ask?.(key);
     const summary: { -readonly [K in keyof EntitySummary]: EntitySummary[K] } = { key };
@@ -93,6 +96,7 @@ export function listEntities(
     if (asked?.answer !== undefined) summary.answer = asked.answer;
     if (asked?.error !== undefined) summary.error = asked.error;
     if (work !== undefined) summary.failing = work;
+    if (held !== undefined) summary.held = held;
     if (problem !== undefined) summary.problem = problem;
     return summary;
   };
@@ -157,12 +161,12 @@ function findFailing(query: IndexQuery, question: Question, step: Step): Found<s
   const limits = limitsOf(question);
   const planned = scanOf(query, limits.limit);
   const isFiltered = fieldsIn(query).length + query.order.length > 0;
-  const workOf = failingOf(step);
+  const workOf = firstFailingOf(step, question);
   const itemAt = (place: string) => {
     const rowKey = isFiltered ? planned.itemAt(place) : place;
     if (rowKey === undefined) return undefined;
     const key = textOfRowKey(rowKey);
-    const fails = workOf(key, 1).length > 0 || problemOf(step, key) !== undefined;
+    const fails = workOf(key) !== undefined || problemOf(step, key) !== undefined;
     return fails ? rowKey : undefined;
   };
   if (query.order.length > 0) {

@@ -2,7 +2,7 @@
 // activity's concurrency to zero, so its cost does not depend on how much work waits. Each shard
 // stores the hold as a marker.
 
-import type { ActivityHold } from "../../messages/inspection.ts";
+import type { ActivityHold, ActivityLoad } from "../../messages/inspection.ts";
 import { holdName } from "../records/ledger.ts";
 import { activityQueues, behindQueue } from "../rows/queues.ts";
 import type { Step } from "../step.ts";
@@ -33,6 +33,19 @@ export function pendingCountOf(
 ): number {
   return [...activityQueues(name), behindQueue(name)]
     .reduce((sum, queue) => sum + (data?.ledger.queues.get(queue) ?? 0), 0);
+}
+
+/** The activities that this agent or shard declares, each with its pending work. */
+export function loadsIn(step: Pick<Step, "instance">): ActivityLoad[] {
+  return Object.keys(step.instance.definition.activities ?? {})
+    .map((name) => ({ name, pending: pendingCountOf(step, name) }));
+}
+
+/** Adds up the loads of several shards. */
+export function mergeLoads(loads: readonly ActivityLoad[]): ActivityLoad[] {
+  return Array.from(Map.groupBy(loads, ({ name }) => name), ([name, parts]) => (
+    { name, pending: parts.reduce((sum, { pending }) => sum + pending, 0) }
+  ));
 }
 
 /** The holds of this agent or shard, in the order of their names. */
