@@ -10,6 +10,9 @@ import { systemHas } from "../../box/system.ts";
 
 const signals = { kill: "SIGKILL", pause: "SIGSTOP", resume: "SIGCONT" } as const;
 
+/** How long the answer to a start waits for the box, in case it fails. */
+const startMsMax = 20_000;
+
 /** Kills, pauses and starts the boxes of a grid on this machine, for the page of `ovid watch`. */
 export class BoxSupervisor implements AsyncDisposable {
   readonly #starter: ReturnType<typeof starterOf>;
@@ -17,6 +20,8 @@ export class BoxSupervisor implements AsyncDisposable {
   readonly #processes = new Map<BoxId, number>();
   readonly #paused = new Set<BoxId>();
   readonly #started = new Map<BoxId, StartedBox>();
+  /** For each box that is starting, the function to call once it is up. */
+  readonly #awaited = new Map<BoxId, () => void>();
   readonly #followers = new Set<(told: LiveEvent) => void>();
 
   constructor(path: string, call: ParsedArguments) {
@@ -26,6 +31,7 @@ export class BoxSupervisor implements AsyncDisposable {
   /** Records the process id that a box has reported. */
   recordProcess(box: BoxId, process: number): void {
     this.#processes.set(box, process);
+    this.#awaited.get(box)?.();
   }
 
   /** Forgets the process id of a box whose link is down. */
@@ -42,9 +48,9 @@ export class BoxSupervisor implements AsyncDisposable {
   }
 
   /** Starts, kills, pauses or resumes a box. Returns the reason if it cannot. */
-  act(act: string, box: BoxId): string | undefined {
+  async act(act: string, box: BoxId): Promise<string | undefined> {
     try {
-      if (act === "start") return this.#start(box);
+      if (act === "start") return await this.#start(box);
       if (act !== "kill" && act !== "pause" && act !== "resume") return `Cannot ${act} a box`;
       if (act !== "kill" && !systemHas.signals) return `Cannot ${act} a box on Windows; use WSL`;
       const process = this.#processes.get(box);
@@ -64,17 +70,23 @@ export class BoxSupervisor implements AsyncDisposable {
     return undefined;
   }
 
-  #start(box: BoxId): string | undefined {
+  async #start(box: BoxId): Promise<string | undefined> {
     if (this.#started.has(box)) return `${box} is starting`;
     const started = this.#starter.start(box, { loss: 0 });
     this.#started.set(box, started);
     started.ended.then(() => this.#started.delete(box));
-    return undefined;
+    const up = Promise.withResolvers<void>();
+    this.#awaited.set(box, up.resolve);
+    const timer = setTimeout(up.resolve, startMsMax);
+    const hasEnded = await Promise.race([up.promise, started.ended.then(() => true)]);
+    clearTimeout(timer);
+    this.#awaited.delete(box);
+    return hasEnded ? `Cannot start ${box}: the terminal of ovid watch has the reason` : undefined;
   }
 
   /** Resumes the paused boxes, and stops those that this supervisor has started. */
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const box of this.#paused) this.act("resume", box);
+    for (const box of this.#paused) await this.act("resume", box);
     await Promise.all(Array.from(this.#started.values(), (started) => started.stop()));
   }
 }

@@ -51,6 +51,7 @@ test("ovid watch: a counter on three boxes has its value on the first screen, an
     // The agent moves to another box, and keeps its name and its state.
     await page.locator(".box.leads").click();
     await state.getByRole("button", { name: "Kill" }).click();
+    await page.getByRole("button", { name: "Kill it" }).click();
     await page.waitForSelector(".box.down");
     await page.waitForSelector('.box.leads:has-text("runs counter")');
     await value(4321).waitFor();

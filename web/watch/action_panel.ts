@@ -7,22 +7,30 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import type { Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
 import { button } from "../viewer/view.ts";
-import {
-  type ActionIntent,
-  type ActionPlan,
-  asksFirst,
-  carryOut,
-  describeOutcome,
-  describePlan,
-  planOf,
-  verbOf,
-} from "./actions.ts";
-import { Confirmation } from "./confirmation.ts";
+import { Confirmation, type ConfirmationTexts } from "./confirmation.ts";
 import { userText } from "./elements.ts";
 import type { PageLocation } from "./place.ts";
 
+export interface ConsoleAction {
+  /** Such as `Retry charge of o-17`. */
+  readonly title: string;
+  /** What the dialog says before the action. Without it, the action runs at once. */
+  readonly confirmation?: ConfirmationTexts | undefined;
+  /**
+   * @param say Shows the progress.
+   * @throws {Error} if it has failed, with the reason.
+   */
+  run(value: Json | undefined, say: (words: string) => void): Promise<ActionOutcome>;
+}
+
+/** `isPartial` is set if the action has stopped at a problem, after it had changed something. */
+export type ActionOutcome = { readonly words: string; readonly isPartial?: boolean };
+
+/** Starts an action. It is a promise while the work that it concerns is being listed. */
+export type StartAction = (action: ConsoleAction | Promise<ConsoleAction>) => void;
+
 interface Actions {
-  readonly act: (intent: ActionIntent) => void;
+  readonly act: StartAction;
   /** Counts the finished actions. Views reload their data when it changes. */
   readonly revision: number;
   readonly panel: ComponentChild;
@@ -34,42 +42,41 @@ interface Actions {
  */
 export function useActions(place: PageLocation): Actions {
   const [revision, setRevision] = useState(0);
-  const [asked, setAsked] = useState<ActionPlan>();
+  const [asked, setAsked] = useState<ConsoleAction>();
   const [notice, setNotice] = useState<{ words: ComponentChild; isFailure?: boolean }>();
   useLayoutEffect(() => setNotice((shown) => shown?.isFailure ? shown : undefined), [place]);
-  async function run(plan: ActionPlan, value?: Json): Promise<string | undefined> {
+  async function run(action: ConsoleAction, value?: Json): Promise<string | undefined> {
     const say = (words: string, isFailure = false) =>
-      setNotice({ words: [userText(describePlan(plan)), ": ", userText(words, 1000)], isFailure });
-    const outcome = await carryOut(
-      plan,
-      value,
-      (done) => say(plan.isAll ? `${done} so far; keep this page open` : "sending…"),
-    );
-    say(describeOutcome(plan, outcome), outcome.problem !== undefined);
-    setRevision((before) => before + 1);
-    return outcome.done === 0 ? outcome.problem : undefined;
-  }
-  async function act(intent: ActionIntent): Promise<void> {
+      setNotice({ words: [userText(action.title), ": ", userText(words, 1000)], isFailure });
+    say("sending…");
     try {
-      if (intent.isAll) setNotice({ words: "Listing the failing work…" });
-      const plan = await planOf(intent);
+      const { words, isPartial } = await action.run(value, say);
+      say(words, isPartial);
+    } catch (error) {
+      say(messageOf(error), true);
+      return messageOf(error);
+    } finally {
+      setRevision((before) => before + 1);
+    }
+  }
+  async function act(given: ConsoleAction | Promise<ConsoleAction>): Promise<void> {
+    try {
+      if (given instanceof Promise) setNotice({ words: "Listing the work…" });
+      const action = await given;
       setNotice(undefined);
       // If another action's dialog has opened while the work was being listed, keep that one.
-      if (asksFirst(plan)) setAsked((open) => open ?? plan);
-      else await run(plan);
+      if (action.confirmation) setAsked((open) => open ?? action);
+      else await run(action);
     } catch (error) {
       setNotice({ words: userText(messageOf(error), 1000), isFailure: true });
     }
   }
-  const close = () => setAsked(undefined);
   const panel = [
-    asked && h(Confirmation, {
-      question: describePlan(asked),
-      consequence: consequenceOf(asked),
-      label: `${verbOf(asked)} ${asked.isAll ? "them" : "it"}`,
-      valueLabel: valueLabelOf(asked),
+    asked?.confirmation && h(Confirmation, {
+      ...asked.confirmation,
+      question: asked.title,
       run: (value) => run(asked, value),
-      close,
+      close: () => setAsked(undefined),
     }),
     h(
       "div",
@@ -79,26 +86,4 @@ export function useActions(place: PageLocation): Actions {
     ),
   ];
   return { act, revision, panel };
-}
-
-function valueLabelOf({ action, work: { kind } }: ActionPlan): string | undefined {
-  if (action !== "resolve" || kind === "alarm") return undefined;
-  return kind === "question" ? "Fields of the answer, as JSON" : "Result, as JSON";
-}
-
-function consequenceOf({ action, isAll, work: { kind, status } }: ActionPlan): string {
-  if (status === "givenUp") return "It has given up, and is taken off the list.";
-  if (action === "release") {
-    return "The hold on each of them ends, even if another operator began it for another reason.";
-  }
-  if (kind === "request") {
-    const outcome = action === "resolve" ? "this value as the answer" : "an error";
-    return `${isAll ? "Each" : "The"} caller gets ${outcome}. The request keeps its effects.`;
-  }
-  if (kind === "alarm" && action === "resolve") return "The alarm fires now, before its time.";
-  if (kind === "alarm") return `${isAll ? "These alarms" : "The alarm"} will not fire.`;
-  if (action === "resolve") {
-    return `The agent goes on as if ${isAll ? "each" : "it"} had succeeded with this value.`;
-  }
-  return "The agent is told that the work was cancelled. An earlier attempt may have had an effect.";
 }

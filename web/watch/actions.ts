@@ -4,89 +4,65 @@
 import { count } from "../../core/text/wording.ts";
 import type { Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
-import { pageLimits, type WorkAction, type WorkView } from "../../core/messages/inspection.ts";
+import { pageLimits, type WorkView } from "../../core/messages/inspection.ts";
+import type { ActionOutcome, ConsoleAction } from "./action_panel.ts";
 import { ask } from "./ask.ts";
 import { type ActionResult, batchSize, type WorkItem } from "./protocol.ts";
-
-export interface ActionIntent {
-  readonly agent: string;
-  readonly action: WorkAction;
-  readonly work: WorkView;
-  /** Whether the action applies to all failing work with the kind and name of `work`. */
-  readonly isAll: boolean;
-}
-
-export type ActionPlan = ActionIntent & { readonly items: readonly WorkItem[] };
+import { type ActionIntent, actionsOn, confirmationOf, verbOf } from "./work_rules.ts";
 
 const itemsMax = 100_000;
 
-export const asksFirst = ({ action, isAll }: ActionIntent): boolean =>
-  action === "cancel" || action === "resolve" || (action === "release" && isAll);
-
-export function verbOf({ action, work }: ActionIntent): string {
-  if (work.status === "givenUp" && action === "cancel") return "Dismiss";
-  if (action === "resolve" && work.kind === "alarm") return "Fire";
-  return {
-    retry: "Retry",
-    hold: "Hold",
-    release: "Release",
-    cancel: "Cancel",
-    resolve: "Resolve",
-  }[action];
+export function actionOnOne(intent: ActionIntent): ConsoleAction {
+  const { agent, work, work: { name, key = agent } } = intent;
+  return actionOn(intent, `${name} of ${key}`, [work]);
 }
 
-/** A title for the action, such as `Retry charge of o-17`. */
-export function describePlan(plan: ActionPlan): string {
-  const { agent, work: { name, key = agent }, isAll, items } = plan;
-  return `${verbOf(plan)} ${name} of ${
-    isAll ? `${agent} (${count(items.length, "failing item")})` : key
-  }`;
-}
-
-const itemOf = ({ id, key }: WorkView): WorkItem => ({ work: id, ...key !== undefined && { key } });
-
-export async function planOf(intent: ActionIntent): Promise<ActionPlan> {
-  const { agent, action, work, isAll } = intent;
-  if (!isAll) return { ...intent, items: [itemOf(work)] };
-  const isAffected = ({ kind, status, canRetry }: WorkView) =>
-    kind === work.kind && (status !== "givenUp" || (action === "retry" && canRetry));
-  const items: WorkItem[] = [];
+/** The action on all work in the intent's list that has the kind and the name of its work. */
+export async function actionOnAll(intent: ActionIntent): Promise<ConsoleAction> {
+  const { agent, action, list, work: { kind, name } } = intent;
+  const only = list === "held" ? "held" : "unhandled";
+  const all: WorkView[] = [];
   let after: string | undefined;
   do {
-    const page = await ask({
-      type: "failing",
-      agent,
-      name: work.name,
-      limit: pageLimits.most,
-      after,
-    });
-    items.push(
-      ...page.items.filter(isAffected).map(itemOf),
+    const page = await ask({ type: "failing", agent, name, only, limit: pageLimits.most, after });
+    all.push(
+      ...page.items.filter((each) => each.kind === kind && actionsOn(each, list).includes(action)),
     );
-    if (items.length > itemsMax) {
+    if (all.length > itemsMax) {
       throw new RangeError(
         `Cannot act on more than ${count(itemsMax, "item")} here; use ovid work`,
       );
     }
     after = page.next;
   } while (after !== undefined);
-  return { ...intent, items };
+  if (all.length === 0) throw new RangeError(`No work named ${name} is left to ${action}`);
+  return actionOn(intent, `${name} of ${agent} (${count(all.length, `${list} item`)})`, all);
+}
+
+function actionOn(intent: ActionIntent, what: string, all: readonly WorkView[]): ConsoleAction {
+  const items = all.map(({ id, key }): WorkItem => ({ work: id, ...key !== undefined && { key } }));
+  return {
+    title: `${verbOf(intent)} ${what}`,
+    confirmation: confirmationOf(intent, all),
+    run: async (value, say) => outcomeOf(intent, await carryOut(intent, items, value, say)),
+  };
 }
 
 /** Sends the action in batches of work items, and stops after the first that has a problem. */
-export async function carryOut(
-  { agent, action, items, isAll }: ActionPlan,
+async function carryOut(
+  { agent, action, list }: ActionIntent,
+  items: readonly WorkItem[],
   value: Json | undefined,
-  progress: (done: number) => void,
+  say: (words: string) => void,
 ): Promise<ActionResult> {
   let total: ActionResult = { done: 0, gone: 0 };
   for (let at = 0; at < items.length && total.problem === undefined; at += batchSize) {
-    progress(at);
+    if (list !== undefined) say(`${at} so far; keep this page open`);
     const batch = {
       agent,
       action,
       items: items.slice(at, at + batchSize),
-      ifFailing: isAll,
+      ifFailing: list === "failing",
       ...value !== undefined && { value },
     };
     const outcome = await ask({ type: "work", ...batch })
@@ -96,15 +72,17 @@ export async function carryOut(
   return total;
 }
 
-export function describeOutcome(
-  { action, isAll }: ActionPlan,
+function outcomeOf(
+  { action, list }: ActionIntent,
   { done, gone, problem }: ActionResult,
-): string {
+): ActionOutcome {
+  if (done === 0 && problem !== undefined) throw new Error(problem);
   const [one, many] = action === "release"
     ? ["it has no hold of its own", "had no hold to end"]
     : ["it had already ended", "had ended or had a result"];
-  if (!isAll) return problem ?? (done > 0 ? "accepted" : one);
-  return `${done} accepted` +
+  if (list === undefined) return { words: done > 0 ? "accepted" : one };
+  const words = `${done} accepted` +
     (gone > 0 ? `, ${gone} skipped, since they ${many}` : "") +
     (problem === undefined ? "" : `, then it stopped: ${problem}`);
+  return { words, isPartial: problem !== undefined };
 }

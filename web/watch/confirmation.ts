@@ -1,4 +1,4 @@
-// The dialog before an action that cannot be undone.
+// The dialog that says what an action will do, and asks for it.
 
 /// <reference lib="dom" />
 
@@ -9,13 +9,18 @@ import { messageOf } from "../../core/error.ts";
 import { button } from "../viewer/view.ts";
 import { userText } from "./elements.ts";
 
-interface ConfirmationProps {
-  readonly question: string;
+export interface ConfirmationTexts {
   readonly consequence: string;
   /** The text of the button that confirms. */
   readonly label: string;
   /** The label of a field for JSON, if the action takes a value. */
   readonly valueLabel?: string | undefined;
+  /** Set if the action loses nothing, and another one reverses it. */
+  readonly isHarmless?: boolean;
+}
+
+interface ConfirmationProps extends ConfirmationTexts {
+  readonly question: string;
   /** False until the controls in `children` have all the input that the action needs. */
   readonly isReady?: boolean;
   /**
@@ -29,7 +34,7 @@ interface ConfirmationProps {
 }
 
 export function Confirmation(
-  { question, consequence, label, valueLabel, isReady = true, run, close, children }:
+  { question, consequence, label, valueLabel, isHarmless, isReady = true, run, close, children }:
     ConfirmationProps,
 ): ComponentChild {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -53,9 +58,15 @@ export function Confirmation(
   }
   return h(
     "dialog",
-    { ref: dialog, onClose: close, "aria-labelledby": "question" },
+    {
+      ref: dialog,
+      onClose: close,
+      // The keys of the page must not act behind the dialog.
+      onKeyDown: (event: KeyboardEvent) => event.stopPropagation(),
+      "aria-labelledby": "question",
+    },
     h("h2", { id: "question" }, userText(question, 300), "?"),
-    h("p", null, consequence, " This cannot be undone."),
+    h("p", null, consequence, !isHarmless && " This cannot be undone."),
     children,
     valueLabel !== undefined &&
       h("label", null, valueLabel, h("textarea", { rows: 4, spellcheck: false })),
@@ -65,7 +76,7 @@ export function Confirmation(
       { class: "buttons" },
       button(isBusy ? "Hide" : "Go back", () => dialog.current?.close()),
       button(label, confirm, {
-        class: "final",
+        class: isHarmless ? "" : "final",
         "aria-disabled": isBusy,
         disabled: !isReady,
       }),

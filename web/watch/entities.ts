@@ -68,7 +68,12 @@ export function Entities(props: AgentProps): ComponentChild {
       failed.length > 0 && tableOfFailed(agent, failed),
       items.length > 0 && table(
         "Entities",
-        ["Key", ...fields, ...items[0]?.answer === undefined ? [] : ["Answer"], "Failing work"],
+        [
+          "Key",
+          ...fields,
+          ...items[0]?.answer === undefined ? [] : ["Answer"],
+          "Failing or held work",
+        ],
         items.map((item) => ({ id: item.key, cells: cellsOf(agent, item, fields) })),
       ),
       h(Pager, { place, next }),
@@ -91,19 +96,19 @@ function valueIn(index: EntitySummary["index"] = {}, field: string): string | un
 
 function cellsOf(
   agent: string,
-  { key, index, failing, problem, answer }: EntitySummary,
+  { key, index, failing, held, problem, answer }: EntitySummary,
   fields: readonly string[],
 ): ComponentChild[] {
   return [
     entityLink(agent, key),
     ...fields.map((field) => valueIn(index, field)).map((value) => value && userText(value)),
     ...answer === undefined ? [] : [foldedText(JSON.stringify(answer))],
-    problem !== undefined ? h("span", { class: "failed" }, userText(problem)) : failing &&
-      h(
-        "span",
-        { class: failing.status === "givenUp" ? "warned" : "failed" },
-        userText(`${failing.name}: ${failing.error}`),
-      ),
+    (problem ?? failing ?? held) !== undefined && [
+      problem !== undefined ? h("span", { class: "failed" }, userText(problem)) : failing &&
+        h("span", { class: "failed" }, userText(`${failing.name}: ${failing.error}`)),
+      held !== undefined &&
+      h("div", null, h("span", { class: "warned" }, userText(held), " is held")),
+    ],
   ];
 }
 
@@ -120,9 +125,10 @@ function filters(
   };
   const suggestions = (field: string) =>
     Array.from(
-      new Set(items.flatMap(({ index = {} }) => valuesOf(index, field).map(String))).values().take(
-        pageSize,
-      ),
+      new Set(
+        items.flatMap(({ index = {} }) => valuesOf(index, field))
+          .map((value) => String(withDates(field, value))),
+      ).values().take(pageSize),
       (value) => h("option", { value }),
     );
   const onKeyDown = (
@@ -216,7 +222,7 @@ function itemOf(place: PageLocation, field: string, { value, count }: ValueCount
   return h(
     "li",
     null,
-    link(narrowed, userText(String(value))),
+    link(narrowed, userText(String(withDates(field, value)))),
     " ",
     h("span", { class: "quiet" }, formatNumber(count)),
   );

@@ -7,7 +7,6 @@ import { type EntityView, runValueIds } from "../../core/messages/inspection.ts"
 import { useAnswer } from "./ask.ts";
 import { Correction } from "./correction.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
-import { RunRepairs } from "./run_repairs.ts";
 import { RunSummary } from "./run_summary.ts";
 import { stepTable, waitNote } from "./steps.ts";
 import { shownLengthMax, valueLines } from "./values.ts";
@@ -30,7 +29,11 @@ export function Entity(props: AgentProps): ComponentChild {
     answered(found, (entity) => {
       const { isRun, timeline = [], timelineProblem } = entity;
       const hasSteps = timeline.length > 0;
-      const work = workOf(entity, props, hasSteps);
+      const work = workOf(
+        entity,
+        { ...props, isWorkflow: props.isWorkflow || isRun === true },
+        hasSteps,
+      );
       const steps = [
         hasSteps && [h("h3", null, "Steps"), stepTable(agent, entity)],
         timelineProblem !== undefined &&
@@ -40,7 +43,6 @@ export function Entity(props: AgentProps): ComponentChild {
         isRun
           ? h(RunSummary, { ...props, entity, key: `summary ${agent} ${entity.key}` })
           : waitNote(entity),
-        h(RunRepairs, { ...props, entity, key: `${agent} ${entity.key}` }),
         valueLines(agent, entity, runValueIds),
         isRun ? [steps, work] : [work, steps],
         h("h3", null, "State"),

@@ -12,6 +12,7 @@ import {
   textOperators,
 } from "../../core/messages/list_text.ts";
 import { printable } from "../../core/text/escape.ts";
+import { withDates } from "../../core/text/index_time.ts";
 import { button, select, type SelectOption } from "../viewer/view.ts";
 import { replacePlace, searchField, userText } from "./elements.ts";
 import type { PageLocation } from "./place.ts";
@@ -133,13 +134,22 @@ function addedConditions(place: PageLocation): ComponentChild {
     button(
       [
         userText(words),
-        own.map(([, , value], at) => [at === 0 ? " " : ", ", userText(value)]),
+        own.map((
+          [field, , value],
+          at,
+        ) => [at === 0 ? " " : ", ", userText(shownValue(field, value))]),
         " ×",
       ],
       () => changeSearch(place, { conditions: conditions.filter((each) => !own.includes(each)) }),
       { title: "Remove this filter" },
     );
   return groups.size > 0 && h("p", { class: "buttons conditions" }, Array.from(groups, remover));
+}
+
+/** A value of the URL for a person. A link to a count's entities has a time in milliseconds. */
+function shownValue(field: string, text: string): string {
+  const shown = withDates(field, Number(text));
+  return typeof shown === "string" ? shown : text;
 }
 
 function selectField(

@@ -17,13 +17,43 @@ import {
   readInternals,
 } from "../viewer/view.ts";
 import { Viewer } from "../viewer/viewer.ts";
+import type { ConsoleAction, StartAction } from "./action_panel.ts";
+import type { ConfirmationTexts } from "./confirmation.ts";
 import { formatPlace } from "./place.ts";
 import type { PageSettings } from "./protocol.ts";
 
 /** How often the viewer is updated with new events. */
 const refreshMs = 200;
 
-export function Messages(settings: PageSettings): ComponentChild {
+/** What the dialog says before a box stops serving. */
+const confirmations: Readonly<Partial<Record<string, ConfirmationTexts>>> = {
+  kill: {
+    consequence:
+      "Its process ends at once, and its agents are down unless another box takes over. What it has acknowledged stays. Its running activities are interrupted, and run again.",
+    label: "Kill it",
+  },
+  pause: {
+    consequence:
+      "It answers nothing until you let it go on, and its agents are down unless another box takes over. That box then runs its activities again.",
+    label: "Pause it",
+  },
+};
+
+function boxAction(verb: string, box: string): ConsoleAction {
+  return {
+    title: `${verb.charAt(0).toUpperCase()}${verb.slice(1)} box ${box}`,
+    confirmation: confirmations[verb],
+    async run() {
+      const answer = await fetch(`act/${verb}/${encodeURIComponent(box)}`, { method: "POST" });
+      if (!answer.ok) throw new Error(await answer.text());
+      return { words: "accepted" };
+    },
+  };
+}
+
+type MessagesProps = PageSettings & { readonly act: StartAction };
+
+export function Messages(settings: MessagesProps): ComponentChild {
   const root = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const closing = new AbortController();
@@ -37,16 +67,18 @@ class LiveView {
   readonly #withInternals: LiveTrace;
   readonly #withoutInternals: LiveTrace;
   readonly #viewer: Viewer;
+  readonly #act: StartAction;
   #live: LiveTrace;
   /** The trace's counters when the viewer last read it, to detect new and discarded events. */
   #shown = { told: 0, forgotten: 0, version: 0 };
   #trouble = "";
 
   constructor(
-    { grid, homes, subject, mayControl }: PageSettings,
+    { grid, homes, subject, mayControl, act }: MessagesProps,
     root: HTMLElement,
     signal: AbortSignal,
   ) {
+    this.#act = act;
     this.#withInternals = new LiveTrace(grid, homes, Date.now());
     this.#withoutInternals = new LiveTrace(grid, homes, Date.now(), true);
     this.#live = readInternals(location.hash) ? this.#withInternals : this.#withoutInternals;
@@ -138,10 +170,8 @@ class LiveView {
       kind === "pause" && this.#live.stateOf(box) === "paused",
     toggle: (kind, box) => {
       const endings: Partial<Record<ActKind, string>> = { kill: "start", pause: "resume" };
-      const act = this.#hands.isOn(kind, box) ? endings[kind] : kind;
-      fetch(`act/${act}/${encodeURIComponent(box)}`, { method: "POST" })
-        .then(async (answer) => this.#say(answer.ok ? "" : await answer.text()))
-        .catch((error) => this.#say(String(error)));
+      const ending = this.#hands.isOn(kind, box) ? endings[kind] : undefined;
+      this.#act(boxAction(ending ?? kind, box));
       if (!this.#viewer.isPlaying) this.#viewer.play();
     },
   };

@@ -85,11 +85,8 @@ function runsCell(health: AgentHealth, status: string): ComponentChild {
 function cellsOf(health: AgentHealth, grid: Health): ComponentChild[] {
   const { agent, shards, unreached, entities, pending, failing, held, givenUp } = health;
   const figure = (amount: number) => figureOf(health, amount);
-  const hasUnhandled = grid.warnings.some((each) =>
-    each.agent === agent && each.kind === "unhandled"
-  );
-  const failures = (amount: number, level: string) =>
-    amount === 0 ? figure(0) : link({ view: "failing", agent }, figure(amount), { class: level });
+  const linked = (amount: number, place: PageLocation, level: string) =>
+    amount === 0 ? figure(0) : link({ ...place, agent }, figure(amount), { class: level });
   const [level, condition] = conditionOf(health, grid);
   return [
     [
@@ -99,9 +96,11 @@ function cellsOf(health: AgentHealth, grid: Health): ComponentChild[] {
     h("span", { class: level }, condition),
     (entities !== undefined || unreached.length > 0) && figure(entities ?? 0),
     figure(pending),
-    failures(failing, "failed"),
-    health.holdsWork ? "all" : figure(held),
-    failures(givenUp, hasUnhandled ? "failed" : ""),
+    linked(failing, { view: "failing" }, "failed"),
+    health.holdsWork
+      ? link({ view: "held", agent }, "all", { class: "warned" })
+      : linked(held, { view: "held" }, "warned"),
+    linked(givenUp, { view: "failing", handled: true }, health.unhandled > 0 ? "failed" : ""),
   ];
 }
 
@@ -120,6 +119,6 @@ function conditionOf(
   if (has("unindexed")) return ["failed", "its index is failing"];
   if (has("overloaded")) return ["warned", "overloaded"];
   if (has("errors")) return ["warned", "has handler errors"];
-  if (holdsWork) return ["warned", "work is on hold"];
+  if (holdsWork || has("held")) return ["warned", "work is on hold"];
   return ["", isIndexing ? "building its index" : "running"];
 }

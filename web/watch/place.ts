@@ -4,7 +4,7 @@
 import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
 import { unicodeEscape } from "../../core/text/escape.ts";
 
-const views = ["health", "entities", "failing", "messages"] as const;
+const views = ["health", "entities", "failing", "held", "messages"] as const;
 const texts = [
   "agent",
   "key",
@@ -29,6 +29,8 @@ export type PageLocation =
     /** Further filters, such as bounds. They apply together with those of `where`. */
     readonly conditions?: readonly TextCondition[];
     readonly failing?: boolean;
+    /** Whether the failing work includes the failures that a handler has taken. */
+    readonly handled?: boolean;
   }
   & { readonly [Field in typeof texts[number]]?: string | undefined };
 
@@ -58,6 +60,7 @@ export function formatPlace(place: PageLocation): string {
     fields.append(`${operator}.${field}`, escapeText(value));
   }
   if (place.failing) fields.set("failing", "on");
+  if (place.handled) fields.set("handled", "on");
   return `#${fields}`;
 }
 
@@ -78,5 +81,6 @@ export function parsePlace(hash: string): PageLocation {
         .map((operator) => [name.slice(operator.length + 1), operator, value] as const)
     ),
     failing: fields.has("failing"),
+    ...fields.has("handled") && { handled: true },
   };
 }

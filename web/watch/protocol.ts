@@ -2,7 +2,7 @@
 
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import type { RunsByStatus } from "../../core/contract/run_statuses.ts";
-import type { ActivityHold, CorrectionPreview, Results } from "../../core/messages/inspection.ts";
+import type { CorrectionPreview, Results } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type { Homes } from "../viewer/trace.ts";
 
@@ -23,9 +23,6 @@ export const batchSize = 100;
 /** The id of some work, and the key of its entity. */
 export type WorkItem = { readonly work: string; readonly key?: string };
 
-/** A hold on an activity, with the commands that complete and end it. */
-export type ShownHold = ActivityHold & { readonly toHold: string; readonly toRelease: string };
-
 export interface WatchAnswers {
   readonly health: Health;
   readonly traffic: Traffic;
@@ -41,9 +38,10 @@ export interface WatchAnswers {
   readonly entity: Results["ovid.entity"];
   readonly preview: CorrectionPreview;
   readonly correct: Record<string, never>;
-  readonly failing: Omit<Results["ovid.failing"], "holds"> & {
-    readonly holds?: readonly ShownHold[];
-  };
+  readonly failing: Results["ovid.failing"];
+  readonly hold: { readonly wasHeld: boolean };
+  /** The agents that a restore has held until now. */
+  readonly release: { readonly agents: readonly string[] };
   readonly work: ActionResult;
   /** The run's status after the request, and the reason if it has refused `workflow.repair`. */
   readonly repair: { readonly status: string; readonly refusal?: RepairRefusal };
@@ -99,6 +97,9 @@ export interface AgentHealth {
   readonly failing: number;
   readonly held: number;
   readonly givenUp: number;
+  /** How many of those that have given up have reached no handler. */
+  readonly unhandled: number;
+  readonly hasActivities: boolean;
   /** How many entities `upgrade` has failed for. */
   readonly outdated: number;
   readonly holdsWork: boolean;

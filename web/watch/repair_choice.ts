@@ -16,9 +16,18 @@ const hasName = ({ name }: Step, given: number | string): boolean =>
   given === name || given === name.slice(name.indexOf(" ") + 1);
 
 /** Whether a step is kept or redone. Its number in one list overrides its name in the other. */
-export const verdictOf = (choice: RepairChoice, step: Step): RepairVerdict | undefined =>
-  verdicts.find((each) => choice[each]?.includes(step.number)) ??
+export function verdictOf(choice: RepairChoice, step: Step): RepairVerdict | undefined {
+  if (choice.pair?.[step.number] !== undefined) return "keep";
+  return verdicts.find((each) => choice[each]?.includes(step.number)) ??
     verdicts.find((each) => choice[each]?.some((given) => hasName(step, given)));
+}
+
+/** Returns the choice with another of the code's calls for a kept step, or with none. */
+export function withPair(choice: RepairChoice, step: Step, call: number | undefined): RepairChoice {
+  const { pair: { [step.number]: _, ...others } = {}, ...rest } = choice;
+  const pair = { ...others, ...call !== undefined && { [step.number]: call } };
+  return Object.keys(pair).length === 0 ? rest : { ...rest, pair };
+}
 
 /**
  * Returns the choice with another verdict for `step`. If a list has that step by name, the name is
@@ -41,7 +50,9 @@ export function withVerdict(
     if (list === verdict) names.add(step.number);
     return names.size === 0 ? [] : [[list, [...names]]];
   }));
-  const { keep: _keep, redo: _redo, ...others } = choice;
+  const { keep: _keep, redo: _redo, ...others } = verdict === "keep"
+    ? choice
+    : withPair(choice, step, undefined);
   return { ...lists, ...others };
 }
 
@@ -54,6 +65,8 @@ export const describeChoice = (choice: RepairChoice): string =>
       );
       return names === undefined ? [] : `${list} ${names.join(", ")}`;
     }),
-    ...Object.entries(choice.pair ?? {}).map(([step, call]) => `step ${step} is call ${call}`),
+    ...Object.entries(choice.pair ?? {}).map(([step, call]) =>
+      call === 0 ? `step ${step} is dropped` : `step ${step} is call ${call}`
+    ),
     ...choice.clock === undefined ? [] : [`decide by the ${choice.clock} time`],
   ].join("; ");

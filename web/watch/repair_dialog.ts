@@ -5,6 +5,7 @@
 import { type ComponentChild, h } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import {
+  asksForPairs,
   linesOfRefusal,
   type RepairChoice,
   type RepairRefusal,
@@ -12,11 +13,11 @@ import {
 import { isRepairableStep } from "../../core/contract/step_entries.ts";
 import { messageOf } from "../../core/error.ts";
 import type { EntityView } from "../../core/messages/inspection.ts";
-import { button, onValue } from "../viewer/view.ts";
+import { button, onValue, select, type SelectOption } from "../viewer/view.ts";
 import { ask, newIdempotencyKey } from "./ask.ts";
 import { Confirmation } from "./confirmation.ts";
 import { quiet, userText } from "./elements.ts";
-import { describeChoice, verdictOf, verdicts, withVerdict } from "./repair_choice.ts";
+import { describeChoice, verdictOf, verdicts, withPair, withVerdict } from "./repair_choice.ts";
 
 interface RepairDialogProps {
   readonly agent: string;
@@ -30,13 +31,15 @@ interface RepairDialogProps {
 type Choose = (choice: RepairChoice) => void;
 
 const consequence =
-  "The run goes on with the present code, and repeats no step unless you choose so. Keep lets a step's result stand, even for another input. Redo runs the step again if the code asks for it.";
+  "The run goes on with the present code, and repeats no step unless you choose so. Keep lets a step's result stand, even for another input. Redo runs the step again with a new idempotency key, so its effect happens again. Redo an undo only together with the step that it undid.";
 
 export function RepairDialog(
   { agent, entity, onAccepted, onProblem, close }: RepairDialogProps,
 ): ComponentChild {
   const [choice, choose] = useState<RepairChoice>({});
   const [refusal, setRefusal] = useState<RepairRefusal>();
+  const mayPair = useRef(false);
+  mayPair.current ||= refusal !== undefined && asksForPairs(refusal);
   // A choice keeps its idempotency key until it is answered, so that a retry redoes no step twice.
   const keys = useRef(new Map<string, string>()).current;
   async function send(): Promise<string | undefined> {
@@ -69,7 +72,7 @@ export function RepairDialog(
     Confirmation,
     { question: `Repair run ${entity.key}`, consequence, label: "Repair it", run: send, close },
     refusal && h(Refusal, { refusal, choose }),
-    verdictList(entity, choice, choose),
+    verdictList(entity, choice, choose, mayPair.current),
     h(
       "p",
       { "aria-live": "polite" },
@@ -79,37 +82,53 @@ export function RepairDialog(
   );
 }
 
+const verdictOptions: readonly SelectOption[] = [
+  ["", "not named"],
+  ...verdicts.map((each) => [each, each] as const),
+];
+
 function verdictList(
   { timeline = [], timelineLength = 0 }: EntityView,
   choice: RepairChoice,
   choose: Choose,
+  mayPair: boolean,
 ): ComponentChild {
   const steps = timeline.filter(isRepairableStep);
-  const rows = steps.map((step) =>
-    h(
-      "label",
-      { key: step.number },
+  const rows = steps.map((step) => {
+    const verdict = verdictOf(choice, step);
+    const change = (value: string) =>
+      choose(withVerdict(choice, steps, step, verdicts.find((each) => each === value)));
+    // A paired step is kept without being in `keep`, where it must be once its call is cleared.
+    const pair = (text: string) =>
+      choose(
+        withPair(withVerdict(choice, steps, step, "keep"), step, text ? Number(text) : undefined),
+      );
+    return h(
+      "div",
+      { key: step.number, class: "verdict-row" },
       h(
-        "span",
+        "label",
         null,
-        `${step.number}. `,
-        userText(step.name),
-        " ",
-        h("span", { class: "quiet" }, userText(step.status)),
+        h(
+          "span",
+          null,
+          `${step.number}. `,
+          userText(step.name),
+          " ",
+          h("span", { class: "quiet" }, userText(step.status)),
+        ),
+        select(verdict ?? "", verdictOptions, change),
       ),
-      h(
-        "select",
-        {
-          value: verdictOf(choice, step) ?? "",
-          onChange: onValue((value) =>
-            choose(withVerdict(choice, steps, step, verdicts.find((each) => each === value)))
-          ),
-        },
-        h("option", { value: "" }, "not named"),
-        verdicts.map((value) => h("option", { value }, value)),
-      ),
-    )
-  );
+      mayPair && verdict === "keep" && h("input", {
+        type: "number",
+        min: 0,
+        placeholder: "call",
+        "aria-label": `Call for step ${step.number}`,
+        value: choice.pair?.[step.number] ?? "",
+        onInput: onValue(pair),
+      }),
+    );
+  });
   return h(
     "div",
     { class: "verdicts" },

@@ -2,6 +2,7 @@
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
+import { isPendingCancel } from "../../core/contract/step_entries.ts";
 import { messageOf } from "../../core/error.ts";
 import type { EntityView } from "../../core/messages/inspection.ts";
 import { button } from "../viewer/view.ts";
@@ -15,41 +16,67 @@ const verbs = { repair: "Repair", cancel: "Cancel", forceCancel: "Force-cancel" 
 
 type RunRepair = keyof typeof verbs;
 
-const consequences = {
-  cancel:
-    "The run's code gets a CancelledError, and can undo its steps. A stuck run takes the cancel once its code is fixed. A second cancel changes nothing.",
-  forceCancel: "The run ends at once. None of its code runs, so its steps keep their effects.",
-} as const;
+export const hasPendingCancel = ({ timeline = [] }: EntityView): boolean =>
+  timeline.some(isPendingCancel);
 
-function repairsOf({ isRun, index }: EntityView): RunRepair[] {
-  if (!isRun) return [];
-  if (index?.status === "failed") return ["repair"];
-  const isOpen = index?.status === "stuck" || index?.status === "running";
-  return isOpen ? ["repair", "cancel", "forceCancel"] : [];
+/** What the state of a run allows. A second cancel would do nothing. */
+function repairsOf(run: EntityView): RunRepair[] {
+  const status = run.index?.status;
+  if (status === "failed") return run.whyFinal === undefined ? ["repair"] : [];
+  if (status !== "stuck" && status !== "running") return [];
+  return hasPendingCancel(run) ? ["repair", "forceCancel"] : ["repair", "cancel", "forceCancel"];
+}
+
+function consequenceOf(repair: Exclude<RunRepair, "repair">, run: EntityView): string {
+  if (repair === "forceCancel") {
+    const lost = hasPendingCancel(run)
+      ? "It is already cancelling, and each undo that has not finished, such as a refund, is dropped."
+      : "It undoes nothing, so a charge is not refunded.";
+    return `The run ends at once, and none of its code runs. ${lost} Its steps keep their effects, and it cannot be repaired afterwards.`;
+  }
+  return run.index?.status === "stuck"
+    ? "The run's code gets a CancelledError, and can undo its steps. It may stay stuck until you have fixed its code, or repaired it."
+    : "The run's code gets a CancelledError, and can undo its steps. The run ends when that code does.";
+}
+
+function describeAnswer(repair: RunRepair, status: string): string {
+  const isOpen = status === "running" || status === "stuck";
+  if (repair === "cancel" && isOpen) return "The run has accepted the cancel.";
+  const answer = `${verbs[repair]} was sent. The run answered with the status "${status}".`;
+  return repair === "repair" && status === "stuck"
+    ? `${answer} If its code throws, only a deploy of the fix lets it go on.`
+    : answer;
+}
+
+interface RunRepairsProps extends AgentProps {
+  /** The run with the steps that the page shows. */
+  readonly entity: EntityView;
+  /** The run with its latest steps. */
+  readonly latest: EntityView;
 }
 
 export function RunRepairs(
-  { agent, act, controlFlag, entity }: AgentProps & { readonly entity: EntityView },
+  { agent, act, controlFlag, entity, latest }: RunRepairsProps,
 ): ComponentChild {
   const [asked, setAsked] = useState<{ repair: RunRepair; idempotencyKey: string }>();
   const [outcome, setOutcome] = useState<string>();
-  const repairs = repairsOf(entity);
+  const repairs = repairsOf(latest);
+  const whyFinal = latest.index?.status === "failed" && latest.whyFinal !== undefined &&
+    quiet(`The run cannot be repaired: ${latest.whyFinal}.`);
   if (act === undefined) {
-    return repairs.length > 0 &&
-      quiet(
-        `To ${repairs.includes("cancel") ? "cancel or " : ""}repair the run, start `,
-        h("code", null, "ovid watch"),
-        " with ",
-        h("code", null, controlFlag),
-        ".",
-      );
+    return whyFinal || repairs.length > 0 &&
+        quiet(
+          `To ${repairs.includes("forceCancel") ? "cancel or " : ""}repair the run, start `,
+          h("code", null, "ovid watch"),
+          " with ",
+          h("code", null, controlFlag),
+          ".",
+        );
   }
-  const showStatus = (repair: RunRepair, status: string): void =>
-    setOutcome(`${verbs[repair]} was sent. The run answered with the status "${status}".`);
   async function cancel(request: NonNullable<typeof asked>): Promise<string | undefined> {
     try {
       const { status } = await ask({ type: "repair", agent, key: entity.key, ...request });
-      showStatus(request.repair, status);
+      setOutcome(describeAnswer(request.repair, status));
     } catch (error) {
       setOutcome(messageOf(error));
       return messageOf(error);
@@ -58,23 +85,24 @@ export function RunRepairs(
   const open = (repair: RunRepair) => setAsked({ repair, idempotencyKey: newIdempotencyKey() });
   const close = () => setAsked(undefined);
   return [
+    whyFinal,
     repairs.length > 0 &&
     h(
       "p",
       { class: "buttons" },
-      repairs.map((repair) => button(`${verbs[repair]} run…`, () => open(repair))),
+      repairs.map((repair) => button(`${verbs[repair]} run…`, () => open(repair), { key: repair })),
     ),
     outcome !== undefined && h("p", { role: "status", class: "note" }, userText(outcome, 1000)),
     asked?.repair === "repair" && h(RepairDialog, {
       agent,
       entity,
-      onAccepted: (status) => showStatus("repair", status),
+      onAccepted: (status) => setOutcome(describeAnswer("repair", status)),
       onProblem: setOutcome,
       close,
     }),
     asked && asked.repair !== "repair" && h(Confirmation, {
       question: `${verbs[asked.repair]} run ${entity.key}`,
-      consequence: consequences[asked.repair],
+      consequence: consequenceOf(asked.repair, latest),
       label: `${verbs[asked.repair]} it`,
       run: () => cancel(asked),
       close,

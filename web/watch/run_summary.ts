@@ -1,4 +1,4 @@
-// The head of a run's page: its status, its error, and what it waits for.
+// The head of a run's page: its status, its error, what it waits for, and its buttons.
 
 /// <reference lib="dom" />
 
@@ -8,6 +8,7 @@ import { printableLines } from "../../core/text/escape.ts";
 import { button } from "../viewer/view.ts";
 import { useAnswer } from "./ask.ts";
 import { formatDuration, formatSpan, userText } from "./elements.ts";
+import { hasPendingCancel, RunRepairs } from "./run_repairs.ts";
 import { waitLines } from "./steps.ts";
 import type { AgentProps } from "./work.ts";
 
@@ -22,17 +23,23 @@ const levels: ReadonlyMap<string, string> = new Map([
 ]);
 
 export function RunSummary(props: SummaryProps): ComponentChild {
-  return props.place.step ? h(LatestSummary, props) : summaryOf(props.entity);
+  return props.place.step ? h(LatestSummary, props) : headOf(props, props.entity);
 }
 
 /**
  * The summary above a page of earlier steps. It fetches the latest steps, since only those show how
  * the run has ended or what it waits for.
  */
-function LatestSummary({ agent, entity, revision }: SummaryProps): ComponentChild {
+function LatestSummary(props: SummaryProps): ComponentChild {
+  const { agent, entity, revision } = props;
   const { answer } = useAnswer({ type: "entity", agent, key: entity.key }, revision);
-  return summaryOf(answer ?? { ...entity, timeline: [] });
+  return answer ? headOf(props, answer) : summaryOf({ ...entity, timeline: [] });
 }
+
+const headOf = (props: SummaryProps, latest: EntityView): ComponentChild => [
+  summaryOf(latest),
+  h(RunRepairs, { ...props, latest }),
+];
 
 function summaryOf(run: EntityView): ComponentChild {
   const status = String(run.index?.status ?? "unknown");
@@ -41,18 +48,28 @@ function summaryOf(run: EntityView): ComponentChild {
   const end = last?.status === status ? last : undefined;
   // Show failing work only for a running run. A stuck or failed run shows the same error itself.
   const troubled = status === "running" ? run.work.find(isTroubled) : undefined;
-  const level = troubled ? "warned" : levels.get(status) ?? "";
+  const isCancelling = (status === "running" || status === "stuck") && hasPendingCancel(run);
+  const isWarned = troubled !== undefined || (isCancelling && status === "running");
+  const level = isWarned ? "warned" : levels.get(status) ?? "";
+  const name = !isCancelling ? status : status === "stuck" ? "stuck, cancel pending" : "cancelling";
   return h(
     "section",
     { class: `note ${level}`, "aria-label": "Status" },
     h(
       "div",
       { class: "run-status" },
-      h("b", null, run.index?.status === "unknown" ? "not started" : userText(status)),
+      h("b", null, run.index?.status === "unknown" ? "not started" : userText(name)),
       h("span", { class: "quiet" }, timesOf(run, status, end?.since).join(" · ")),
     ),
     end?.detail !== undefined &&
       h("div", { class: "run-error" }, h("bdi", null, printableLines(end.detail))),
+    isCancelling && h(
+      "div",
+      null,
+      status === "stuck"
+        ? "Its code gets the cancel once you have fixed it, or repaired the run."
+        : "Its code may undo its steps, and then the run ends.",
+    ),
     status === "running" && waitLines(run),
     troubled && troubleOf(troubled),
   );

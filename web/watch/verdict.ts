@@ -52,11 +52,11 @@ export function findingsOf(
     if (kind === "stuck" || kind === "unhandled") {
       found.push({ level: "failed", words, place: { view: "failing", agent: all[0]?.agent } });
     } else if (kind === "held") {
-      found.push({ level: "warned", words, place: { view: "failing", agent: all[0]?.agent } });
+      found.push({ level: "warned", words, place: { view: "held", agent: all[0]?.agent } });
     } else if (kind !== "failing") add("warned", words);
   }
-  if (agents.some(({ holdsWork }) => holdsWork)) add("warned", "Work is on hold");
-  else if (held > 0) add("warned", `${count(held, "work item")} held`);
+  if (agents.some(({ holdsWork }) => holdsWork)) add("warned", "Work is on hold", "held");
+  else if (held > 0) add("warned", `${count(held, "work item")} held`, "held");
   return found.sort((a, b) => Number(b.level === "failed") - Number(a.level === "failed"));
 }
 

@@ -10,22 +10,25 @@ import { type Polled, useAnswer } from "./ask.ts";
 import { answered, formatNumber, link, quiet, replacePlace } from "./elements.ts";
 import { Entities } from "./entities.ts";
 import { Entity } from "./entity.ts";
-import { Failing } from "./failing.ts";
 import { Messages } from "./messages.ts";
 import { failedRunsLink, overview } from "./overview.ts";
 import { type PageLocation, parsePlace } from "./place.ts";
 import type { AgentHealth, Health, PageSettings } from "./protocol.ts";
 import { findingsOf, firstViewOf, type HealthFinding } from "./verdict.ts";
 import type { AgentProps } from "./work.ts";
+import { WorkList } from "./work_list.ts";
 
 declare const ovidWatch: PageSettings;
 
 const { grid, mayControl, controlFlag } = ovidWatch;
 
-const tabs = [["health", "Health"], ["entities", "Entities"], ["failing", "Failing work"], [
-  "messages",
-  "Messages",
-]] as const;
+const tabs = [
+  ["health", "Health"],
+  ["entities", "Entities"],
+  ["failing", "Failing work"],
+  ["held", "Held work"],
+  ["messages", "Messages"],
+] as const;
 
 function Page(): ComponentChild {
   const [place, setPlace] = useState(() => parsePlace(location.hash));
@@ -46,7 +49,7 @@ function Page(): ComponentChild {
   }, [view, agent, key, after]);
   return [
     h(Header, { health, view }),
-    view === "messages" ? h(Messages, ovidWatch) : h(
+    view === "messages" ? h(Messages, { ...ovidWatch, act }) : h(
       "main",
       { id: "view", tabIndex: -1 },
       view === "health"
@@ -65,7 +68,9 @@ function completeAddress(health: Health): void {
   const place = parsePlace(location.hash);
   const view = place.view ?? firstViewOf(health);
   const choices = choicesOf(health, place);
-  const agent = place.agent ?? (choices.find(({ failing }) => failing > 0) ?? choices[0])?.agent;
+  const needsCare = ({ failing, held, holdsWork }: AgentHealth) =>
+    view === "held" ? held > 0 || holdsWork : failing > 0;
+  const agent = place.agent ?? (choices.find(needsCare) ?? choices[0])?.agent;
   if (view !== place.view || agent !== place.agent) replacePlace({ ...place, view, agent });
 }
 
@@ -73,26 +78,39 @@ function completeAddress(health: Health): void {
 function choicesOf({ agents }: Health, { view, agent }: PageLocation): AgentHealth[] {
   return agents.filter((each) =>
     each.agent === agent || (view === "entities" && each.entities !== undefined) ||
-    (view === "failing" && each.failing + each.givenUp > 0)
+    (view === "failing" && each.failing + each.givenUp > 0) ||
+    (view === "held" && (each.hasActivities || each.pending > 0))
   );
 }
 
-function agentView(health: Polled<Health>, props: Omit<AgentProps, "agent">): ComponentChild {
+/** How many items an agent has in the current view. */
+function amountOf(health: AgentHealth, { view, handled }: PageLocation): string {
+  const { entities = 0, failing, givenUp, unhandled, held, holdsWork } = health;
+  if (view === "held") return holdsWork ? "all" : formatNumber(held);
+  return formatNumber(view === "failing" ? failing + (handled ? givenUp : unhandled) : entities);
+}
+
+function agentView(
+  health: Polled<Health>,
+  props: Omit<AgentProps, "agent" | "isWorkflow">,
+): ComponentChild {
   const { view, agent, key } = props.place;
   if (agent === undefined) {
     return answered(health, ({ agents }) => {
       const which = agents.some(({ unreached }) => unreached.length > 0)
         ? " that can be reached"
         : "";
-      return quiet(`No agent${which} has ${view === "failing" ? "failing work" : "entities"}.`);
+      return quiet(`No agent${which} has ${view === "entities" ? view : `${view} work`}.`);
     });
   }
-  const own = { ...props, agent, key: JSON.stringify([agent, key]) };
+  const { runs, givenUp = 0, unhandled = 0 } =
+    health.answer?.agents.find((each) => each.agent === agent) ?? {};
+  const isWorkflow = runs !== undefined;
+  const own = { ...props, agent, isWorkflow, key: JSON.stringify([view, agent, key]) };
   if (key !== undefined) return h(Entity, own);
   const choice = (each: AgentHealth) => {
-    const amount = view === "failing" ? each.failing + each.givenUp : each.entities ?? 0;
     const figure = each.unreached.length === 0 &&
-      h("span", { class: "quiet" }, formatNumber(amount));
+      h("span", { class: "quiet" }, amountOf(each, props.place));
     return link({ view, agent: each.agent }, [each.agent, " ", figure], {
       key: each.agent,
       "aria-current": each.agent === agent,
@@ -104,7 +122,9 @@ function agentView(health: Polled<Health>, props: Omit<AgentProps, "agent">): Co
       { "aria-label": "Agents" },
       health.answer && choicesOf(health.answer, props.place).map(choice),
     ),
-    h(view === "failing" ? Failing : Entities, own),
+    view === "failing" || view === "held"
+      ? h(WorkList, { ...own, list: view, hasHandled: givenUp > unhandled })
+      : h(Entities, own),
   ];
 }
 

@@ -4,26 +4,30 @@ import { type ComponentChild, h } from "preact";
 import { printableLines } from "../../core/text/escape.ts";
 import { workActions, type WorkView } from "../../core/messages/inspection.ts";
 import { button } from "../viewer/view.ts";
-import { type ActionIntent, asksFirst, verbOf } from "./actions.ts";
+import type { StartAction } from "./action_panel.ts";
+import { actionOnAll, actionOnOne } from "./actions.ts";
 import {
   entityLink,
   foldedText,
   formatNumber,
+  link,
   moment,
   quiet,
   table,
   userText,
 } from "./elements.ts";
 import type { PageLocation } from "./place.ts";
+import { actionsOn, asksFirst, offerOf, verbOf, type WorkListName } from "./work_rules.ts";
 
 /** What each view of an agent gets. */
 export interface AgentProps {
   readonly agent: string;
+  readonly isWorkflow: boolean;
   readonly place: PageLocation;
   /** Counts the finished actions. Views reload their data when it changes. */
   readonly revision: number;
-  /** Starts an action on work. Undefined if the page is read-only. */
-  readonly act: ((intent: ActionIntent) => void) | undefined;
+  /** Undefined if the page is read-only. */
+  readonly act: StartAction | undefined;
   readonly controlFlag: string;
 }
 
@@ -38,11 +42,11 @@ export const controlHint = ({ act, controlFlag }: AgentProps): ComponentChild =>
   );
 
 export function workTable(
-  label: "Work" | "Alarms" | "Failing work",
+  label: "Work" | "Alarms" | "Failing work" | "Held work",
   all: readonly WorkView[],
   props: AgentProps,
 ): ComponentChild {
-  const byKey = label === "Failing work" && all.some(({ key }) => key !== undefined);
+  const byKey = label.endsWith(" work") && all.some(({ key }) => key !== undefined);
   const columns = [
     byKey ? "Key" : "Name",
     "Last error",
@@ -55,8 +59,8 @@ export function workTable(
       byKey && work.key !== undefined ? entityLink(props.agent, work.key) : detailsOf(work),
       work.error !== undefined && [foldedText(work.error, "error"), stackOf(work)],
       work.attempts > 0 && formatNumber(work.attempts),
-      nextOf(work),
-      ...props.act ? [actionButtons(work, props)] : [],
+      nextOf(work, props),
+      ...props.act ? [rowButtons(work, props)] : [],
     ],
   }));
   return h(
@@ -87,12 +91,18 @@ function stackOf({ thrownAt }: WorkView): ComponentChild {
   );
 }
 
-function nextOf({ status, nextAt, waitsFor, isActivityHeld }: WorkView): ComponentChild {
+function nextOf(work: WorkView, { agent, place }: AgentProps): ComponentChild {
+  const { name, status, nextAt, waitsFor, isActivityHeld, isHeldByRestore } = work;
   if (status === "running") return "running now";
-  if (status === "held" || status === "givenUp") {
+  if (status === "givenUp") return h("span", { class: "warned" }, "given up");
+  if (status === "held") {
+    const wider = `${offerOf(work).hasOwnHold ? "by itself, and " : ""}${
+      isHeldByRestore ? "by a restore" : "with its activity"
+    }`;
     return [
-      h("span", { class: "warned" }, status === "held" ? "held" : "given up"),
-      isActivityHeld && h("small", null, "the whole activity is held"),
+      h("span", { class: "warned" }, "held"),
+      (isActivityHeld ?? isHeldByRestore) &&
+      h("small", null, place.view === "held" ? wider : link({ view: "held", agent, name }, wider)),
     ];
   }
   return [
@@ -102,37 +112,39 @@ function nextOf({ status, nextAt, waitsFor, isActivityHeld }: WorkView): Compone
   ];
 }
 
-/** @param isAll Whether the buttons act on all failing work with the same name as `work`. */
-export function actionButtons(
-  work: WorkView,
-  { agent, act }: AgentProps,
-  isAll = false,
-): ComponentChild {
-  if (act === undefined) return null;
-  const { kind, status, error, canRetry, isActivityHeld } = work;
-  const isOffered = {
-    // Offer to retry an alarm only if it has failed or is held. Any other waits for its time.
-    retry: kind === "alarm" ? error !== undefined || status === "held" : kind !== "request",
-    hold: kind !== "request",
-    // If the whole activity is held, omit "Release all": it would seem to end that hold.
-    release: status === "held" && !(isAll && isActivityHeld),
-    cancel: true,
-    resolve: kind !== "alarm" || error === undefined,
-  };
-  const actions = workActions.filter((action) =>
-    status === "givenUp"
-      ? (action === "cancel" && !isAll) || (action === "retry" && canRetry)
-      : isOffered[action]
-  );
+function rowButtons(work: WorkView, props: AgentProps): ComponentChild {
+  const { agent, isWorkflow, place } = props;
+  const { kind, key, error } = work;
+  const isStuckRun = isWorkflow && kind === "alarm" && error !== undefined;
   return h(
     "div",
     { class: "buttons" },
-    actions.map((action) => {
-      const intent = { agent, action, work, isAll };
-      const label = verbOf(intent) + (isAll ? " all" : "") + (asksFirst(intent) ? "…" : "");
-      // Mark a used Hold button with aria-disabled, since `disabled` would drop the keyboard focus.
-      const isDone = action === "hold" && status === "held" && !isActivityHeld && !isAll;
-      return button(label, () => isDone || act(intent), { key: action, "aria-disabled": isDone });
-    }),
+    actionButtons([work], props),
+    isStuckRun && place.key === undefined &&
+      link({ view: "entities", agent, key }, "Repair or cancel the run"),
   );
+}
+
+/**
+ * A button for each action that some of `all` allow.
+ *
+ * @param list Set if the buttons act on all work of that name in this list.
+ */
+export function actionButtons(
+  all: readonly WorkView[],
+  { agent, isWorkflow, act }: AgentProps,
+  list?: WorkListName,
+): ComponentChild {
+  return act && workActions.flatMap((action) => {
+    const work = all.find((each) => actionsOn(each, list).includes(action));
+    if (work === undefined) return [];
+    const intent = { agent, isWorkflow, action, work, list };
+    // While the whole activity is held, "Release all" would seem to end that hold too.
+    const isPartial = action === "release" && (work.isActivityHeld ?? work.isHeldByRestore);
+    const which = list === undefined ? "" : isPartial ? " single holds" : " all";
+    const label = verbOf(intent) + which + (asksFirst(intent) ? "…" : "");
+    // In a row, Hold and Release are one button, so that it keeps the keyboard focus.
+    const key = action === "release" && list === undefined ? "hold" : action;
+    return [button(label, () => act(list ? actionOnAll(intent) : actionOnOne(intent)), { key })];
+  });
 }

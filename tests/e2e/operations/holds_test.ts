@@ -95,7 +95,8 @@ browserTest("a hold that has reached only some shards is shown so", async () => 
   const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
   await withPage(
     `${url}#view=failing&agent=it`,
-    (page) => page.locator(".note", { hasText: partial }).waitFor(),
+    (page) =>
+      page.locator(".note", { hasText: /1 of 3 shards.*still start in the other/ }).waitFor(),
   );
   await site.work("hold", "--all", "post");
   assertMatch(await site.work(), /No attempt starts/);

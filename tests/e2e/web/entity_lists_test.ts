@@ -158,6 +158,11 @@ browserTest(
         await field("Order").selectOption("at, ascending");
         await see("tbody", /^a4.*a7/);
         assertEquals(await field("Second order").inputValue(), "");
+        await field("Count").selectOption("by postedAt");
+        await page.locator('option[value="2027-01-01T00:04:00Z"]').waitFor({ state: "attached" });
+        await page.locator(".counts").getByRole("link", { name: "2027-01-01T00:04:00Z" }).click();
+        await see(".counts", "1 entity matches");
+        await see(".conditions", "postedAt is one of 2027-01-01T00:04:00Z");
         await page.setViewportSize({ width: 360, height: 800 });
         assertEquals(await page.evaluate("document.documentElement.scrollWidth"), 360);
       });

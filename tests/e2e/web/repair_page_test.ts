@@ -6,6 +6,7 @@ import type { Page } from "playwright-core";
 import { eventually } from "../../eventually.ts";
 import { browserTest as test, withPage } from "../shared/browser.ts";
 import { freePorts, ovid, Running, Workspace } from "../shared/support.ts";
+import { addressOf, assertFits, confirm, follow, press, see } from "./console_page.ts";
 
 /** A failed charge waits an hour, so only the operator repeats it. */
 const order = `import { defineAgent } from "ovid"; import { z } from "zod";
@@ -58,26 +59,9 @@ async function placeOrders(boxes: string[]): Promise<void> {
   }));
 }
 
-const addressOf = (watch: Running) =>
-  eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
-const see = (page: Page, where: string, hasText: string | RegExp) =>
-  page.locator(where, { hasText }).first().waitFor();
-const press = (page: Page, name: string) =>
-  page.getByRole("button", { name, exact: true }).first().press("Enter");
-const follow = (page: Page, name: string) => page.getByRole("link", { name }).first().click();
 const colourOf = (page: Page) =>
   page.evaluate("getComputedStyle(document.querySelector('header')).borderLeftColor");
 const [red, green] = ["rgb(189, 38, 48)", "rgb(24, 117, 70)"];
-
-async function assertFits(page: Page, view: string): Promise<void> {
-  for (const width of [360, 1280]) {
-    await page.setViewportSize({ width, height: 800 });
-    const overflows =
-      "[...document.querySelectorAll('html, .table')].some((it) => it.scrollWidth > it.clientWidth)";
-    assertEquals(await page.evaluate(overflows), false, `${view} at ${width}`);
-  }
-  assertEquals(await page.locator("img").count(), 0, view);
-}
 
 async function browse(page: Page): Promise<void> {
   await see(page, "header", "201 work items failing");
@@ -112,7 +96,8 @@ async function findAndRetry(page: Page): Promise<void> {
   await assertFits(page, "entity");
   await press(page, "Hold");
   await see(page, "header", "1 work item held");
-  await press(page, "Retry");
+  await press(page, "Retry…");
+  await confirm(page, "Its hold ends");
   await see(page, ".state", '"status": "paid"');
   await press(page, "Fire…");
   await see(page, "dialog", "Fire remind of o-7137?");
@@ -199,7 +184,8 @@ test("ovid watch: finds one of 10,000 orders, shows the bank's error, and repair
     await lookWithoutControl(page, grid);
     await page.goto(url);
     await follow(page, "198 work items failing");
-    await press(page, "Retry all");
+    await press(page, "Retry all…");
+    await confirm(page, "198 failing items");
     await see(page, ".notice", "198 accepted");
     await see(page, "header", "Healthy");
     assertEquals([await colourOf(page), traces.size], [green, 0]);
@@ -213,6 +199,7 @@ test("ovid watch: finds one of 10,000 orders, shows the bank's error, and repair
     for (const box of boxes.slice(1)) {
       await page.locator(".box", { hasText: box }).click();
       await press(page, "Kill");
+      await confirm(page, `Kill box ${box}?`);
     }
     await follow(page, "Cannot reach orders");
     await see(page, "tbody", /unreachable\s*unknown/);

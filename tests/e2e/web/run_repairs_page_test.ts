@@ -3,10 +3,9 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import type { Page } from "playwright-core";
-import { eventually } from "../../eventually.ts";
 import { browserTest, withPage } from "../shared/browser.ts";
 import { RealBoxes } from "../shared/real_boxes.ts";
-import type { Running } from "../shared/support.ts";
+import { addressOf } from "./console_page.ts";
 
 /** A run that has begun with another `signal` gets stuck. */
 const workflow = (signal: string) =>
@@ -24,8 +23,6 @@ export default defineWorkflow({
   },
 });`;
 
-const addressOf = (watch: Running) =>
-  eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0], 60_000);
 const viewOf = (key: string) => `#${new URLSearchParams({ view: "entities", agent: "runs", key })}`;
 
 async function repair(page: Page, verb: string, status: string): Promise<void> {

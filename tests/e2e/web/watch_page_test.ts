@@ -4,6 +4,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { eventually } from "../../eventually.ts";
 import { browserTest as test, withPage } from "../shared/browser.ts";
 import { Running, Workspace } from "../shared/support.ts";
+import { confirm, see } from "./console_page.ts";
 
 const waitMs = 60_000;
 
@@ -11,6 +12,7 @@ test("ovid watch --control: shows messages and states, and kills, pauses and sta
   using workspace = new Workspace().copy("examples", "kvs");
   const grid = workspace.file("grid.json");
   const store: string = JSON.parse(await Deno.readTextFile(grid))["300"].box;
+  const port = Number(store.split(":")[1]);
   await using box = new Running(["box", grid]);
   await using watch = new Running(["watch", grid, "--control"]);
   const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0], waitMs);
@@ -43,24 +45,38 @@ test("ovid watch --control: shows messages and states, and kills, pauses and sta
     }
 
     await act("Pause");
+    await confirm(page, "It answers nothing");
     await page.waitForSelector(".box.paused");
     // It is linked again when its state changes, however long it stood still.
     await box.type("put colour green\n");
     await act("Let it go on");
     await page.waitForSelector('[aria-label="State"]:has-text("green")');
+    // A key only opens the dialog, behind which no further key acts.
+    await page.locator("h1").click();
+    await page.keyboard.press("k");
+    await see(page, "dialog", `Kill box ${store}?`);
+    for (const key of ["k", "Escape"]) await page.keyboard.press(key);
+    await page.locator("dialog").waitFor({ state: "detached" });
+    await box.type("put colour red\n");
+    await page.waitForSelector('[aria-label="State"]:has-text("red")');
     await act("Kill");
+    await confirm(page, "Its process ends at once");
     await boxes("1 of 2");
     await page.waitForSelector('[aria-label="State"]:has-text("It is not running")');
     // Each process learns of the end by itself, in any order.
     const saysEnd = () => box.stderr.includes("was ended by SIGKILL");
     await eventually("ovid box says that its box has ended", saysEnd, waitMs);
+    {
+      using _taken = Deno.listen({ hostname: "127.0.0.1", port });
+      await act("Restart");
+      await see(page, ".notice.failed", `Cannot start ${store}`);
+    }
     await act("Restart");
     await boxes("2 of 2");
   });
   await watch.up();
   watch.kill("SIGTERM");
   assertEquals((await watch.end()).code, 143);
-  const port = Number(store.split(":")[1]);
   const isFree = () => Deno.connect({ port }).then((link) => link.close(), () => true);
   await eventually("the box that it started has ended", isFree, waitMs);
 });
