@@ -49,7 +49,8 @@ function findingsOfHost(step: EventStep): AgentFindings {
     ...data && step.instance.hasEntities && { entities: data.entities.size },
     ...sweep?.status,
     ...index?.isBuilding && definition.index && { indexed: index.count, indexing: index.waiting },
-    ...isHeldByRestore(step) && { holdsWork: true },
+    // An executor has no ledger that could record a release. It reports for the agent that it runs.
+    ...data && isHeldByRestore(step) && { holdsWork: true },
     ...storeFault !== undefined && { storeFault },
     ...heldBack.length > 0 && { holdsBackQuestionsOf: heldBack },
     ...subscribers > 0 && { subscribers },

@@ -8,6 +8,8 @@ import { z } from "zod";
 import { eventually } from "../../../tests/eventually.ts";
 import { freePorts } from "../../../tests/ports.ts";
 import { temporary } from "../../../tests/rigs/embedded.ts";
+import { askStatus } from "../../ask_status.ts";
+import { reachOf } from "../../backup/reach.ts";
 import { dataFolder, gridFolder } from "../../folders.ts";
 
 const bill = defineAgent({
@@ -37,6 +39,19 @@ function load(folder, places, charged) {
   });
 }
 
+/** A client that proves with the grid's secret that it is an operator. */
+async function operatorOf(loaded, agent) {
+  const { transport } = await reachOf(loaded, {});
+  const { boxes } = loaded.grid;
+  return new AgentClient({
+    agent,
+    boxes,
+    transport,
+    deadlineMs: 60_000,
+    operator: { name: "test" },
+  });
+}
+
 for (const where of ["box", "boxes"]) {
   Deno.test(`an agent with ${where} that is added after a restore is held until the release`, async () => {
     using folder = temporary();
@@ -48,8 +63,7 @@ for (const where of ["box", "boxes"]) {
       const loaded = await load(folder, { bills: { box }, ...places }, charged);
       await using _running = await startBox(loaded, box, { isNew: true });
       const agent = added.at(-1) ?? "bills";
-      const operator = { name: "test" };
-      await using client = new AgentClient({ agent, boxes: [box], deadlineMs: 60_000, operator });
+      await using client = await operatorOf(loaded, agent);
       await client.ask({ type: "order", key: agent });
       await act?.(loaded, client);
       await eventually("the charge", () => charged.has(agent), 60_000);
@@ -81,15 +95,19 @@ for (const where of ["box", "shard"]) {
       running = await Promise.all(boxes.map((box) => startBox(loaded, box, { isNew })));
     await using stack = new AsyncDisposableStack();
     stack.defer(async () => void await stop());
-    const client = stack.use(
-      new AgentClient({ agent: "bills", boxes, deadlineMs: 60_000, operator: { name: "test" } }),
-    );
+    await start(true);
+    const client = stack.use(await operatorOf(loaded, "bills"));
     const order = (keys: string[]) =>
       Promise.all(keys.map((key) => client.ask({ type: "order", key })));
     const untilCharged = (keys: string[]) =>
       eventually("the charges", () => keys.every((key) => charged.has(key)), 60_000);
+    const { transport } = await reachOf(loaded, {});
+    const isReportedAsHeld = async () => {
+      const answers = await Promise.all(boxes.map((box) => askStatus(transport, box, box)));
+      return answers.flatMap(({ status }) => status.report.agents)
+        .some(({ findings }) => findings.holdsWork);
+    };
 
-    await start(true);
     await order([..."abcd"]);
     assertEquals(await releaseGrid(loaded), []);
     // The second restore has data that were released once.
@@ -109,8 +127,10 @@ for (const where of ["box", "shard"]) {
         assertEquals(work.map(({ status }) => status), ["held"]);
       }
       assertEquals([...charged], []);
+      assertEquals(await isReportedAsHeld(), true);
       assertEquals([await releaseGrid(loaded), await releaseGrid(loaded)], [["bills"], []]);
       await untilCharged(keys);
+      assertEquals(await isReportedAsHeld(), false);
       await stop();
       await start();
       await order([round]);
