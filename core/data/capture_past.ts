@@ -17,7 +17,10 @@ export interface PastMap {
 /** A state as it was, while its owner goes on changing it. */
 export class PastState {
   /** Writes objects as they were. */
-  readonly sharing: Sharing = new Sharing((value) => this.#contentOf(value));
+  readonly sharing: Sharing = new Sharing({
+    contentOf: (value) => this.#contentOf(value),
+    isStored: true,
+  });
   readonly #copies = new Map<object, object>();
   readonly #guarded = new Map<object, PastMap>();
   readonly #entriesMin: number;

@@ -7,6 +7,7 @@ import { unlessThrown } from "../error.ts";
 import { dateAt, isPlainObject, setProperty } from "./data.ts";
 import { isObject } from "./record.ts";
 import { isKeptShared, keepShared } from "./sharing.ts";
+import { baseClassOf } from "./stored_as_is.ts";
 
 /** How many items are copied between two pauses. */
 const itemsAtOnce = 512;
@@ -19,6 +20,7 @@ const depthMax = 10_000;
 /** A collection whose items are being copied. */
 interface OpenCollection {
   readonly items: Iterator<unknown>;
+  readonly original: object;
   readonly copy: object;
   /** The copy of each object so far, within a state that keeps its shared objects. */
   readonly copies: Map<object, object> | undefined;
@@ -33,12 +35,27 @@ export function* copyInSlices<T>(data: T): Generator<void, T> {
     if (count % itemsAtOnce === 0) yield;
     const { items, copy, copies } = top;
     const { done, value } = items.next();
-    if (done) open.pop();
+    if (done) keepClass(open.pop() as OpenCollection);
     else if (Array.isArray(copy) || copy instanceof Set) {
       addItem(copy, beginCopy(open, value, copies));
     } else addItem(copy, (value as unknown[]).map((part) => beginCopy(open, part, copies)));
   }
   return whole as T;
+}
+
+/** Gives a finished copy the subclass or the getters of its original, as a replay of the records would. */
+function keepClass({ original, copy }: OpenCollection): void {
+  const base = baseClassOf(original);
+  if (base !== undefined) {
+    if (original.constructor.name !== base) {
+      Object.setPrototypeOf(copy, Object.getPrototypeOf(original));
+    }
+    return;
+  }
+  for (const name in original) {
+    const property = Object.getOwnPropertyDescriptor(original, name);
+    if (property?.get) Object.defineProperty(copy, name, property);
+  }
 }
 
 /** The copy of a value. A new collection is still empty, and is added to `open`. */
@@ -59,7 +76,9 @@ function beginCopy(
   const empty = emptyLike(value);
   const copy = empty ?? copyAtOnce(value);
   copies?.set(value, copy);
-  if (empty !== undefined) open.push({ items: itemsIn(value)[Symbol.iterator](), copy, copies });
+  if (empty !== undefined) {
+    open.push({ items: itemsIn(value)[Symbol.iterator](), original: value, copy, copies });
+  }
   return isState ? keepShared(copy) : copy;
 }
 
@@ -76,7 +95,9 @@ function emptyLike(value: object): object | undefined {
 /** A clone, or the same object if it cannot be cloned, such as a WeakMap or a URL. */
 function copyAtOnce(value: object): object {
   if (value instanceof Uint8Array) return new Uint8Array(value);
-  if (value instanceof Date) return dateAt(value.getTime());
+  if (value instanceof Date) {
+    return Object.setPrototypeOf(dateAt(value.getTime()), Object.getPrototypeOf(value));
+  }
   return unlessThrown(() => structuredClone(value)) ?? value;
 }
 

@@ -5,6 +5,7 @@
 // of an object, a Map or a Set: `upgrade` and `durable` may well list the same fields in another order.
 
 import { dataDepthMax, type Fields, isPlainObject } from "./data.ts";
+import { sourceOf } from "./view_source.ts";
 
 /** The progress of a digest. The data must not change until it is complete. */
 export interface Digest {
@@ -188,7 +189,9 @@ function opened(value: object, path: number, depth: number): Open {
   if (value instanceof Date) return { kind: "list", items: [+value], path, depth, next: 0 };
   if (value instanceof Map || value instanceof Set) {
     // During a snapshot, a Map's own `entries` would first save all of its values: see capture_guard.ts.
-    const entries = value instanceof Map ? Map.prototype.entries.call(value) : value.entries();
+    const entries = value instanceof Map
+      ? Map.prototype.entries.call(sourceOf(value))
+      : value.entries();
     return { kind: "entries", entries, path, depth, next: 0 };
   }
   const names = Object.keys(value);

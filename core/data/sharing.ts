@@ -6,6 +6,9 @@
 // Only the durable states of agents are searched for shared objects. The logs and machines of
 // replicas share only what never changes, and their encoding is part of the stored format.
 
+import { requireStoredAsIs } from "./stored_as_is.ts";
+import { sourceOf } from "./view_source.ts";
+
 /** The objects within which identity counts. It is a mark on the data, since states travel inside other states. */
 // deno-lint-ignore ovid/pure -- A mark belongs to its object, and ends with it.
 const scopes = new WeakSet<object>();
@@ -35,9 +38,12 @@ export class Sharing {
    * began.
    */
   readonly contentOf: (value: object) => object;
+  readonly #isStored: boolean;
 
-  constructor(contentOf = (value: object) => value) {
+  /** @param isStored Whether the text will stand in for a durable state, which it must then give back as it is. */
+  constructor({ contentOf = (value: object) => value, isStored = false } = {}) {
     this.contentOf = contentOf;
+    this.#isStored = isStored;
   }
 
   has(value: object): boolean {
@@ -45,10 +51,12 @@ export class Sharing {
   }
 
   /** Call it for each object, in the order of the text. Returns the reference to write, if the text has it already. */
-  meet(value: object): object | undefined {
+  meet(given: object): object | undefined {
+    const value = sourceOf(given);
     const { size } = this.#numbers;
     const number = this.#numbers.get(value);
     if (number !== undefined) return { $object: null, same: [size - number] };
+    if (this.#isStored) requireStoredAsIs(value);
     this.#numbers.set(value, size);
     return undefined;
   }
@@ -56,7 +64,7 @@ export class Sharing {
 
 /** The sharing for a value: that of the data around it, or a new one if a state begins here. */
 export function sharingFor(value: unknown, outer: Sharing | undefined): Sharing | undefined {
-  return outer ?? (isKeptShared(value) ? new Sharing() : undefined);
+  return outer ?? (isKeptShared(value) ? new Sharing({ isStored: true }) : undefined);
 }
 
 /** Stands for a shared object in data that was read, until {@linkcode link} replaces it. */

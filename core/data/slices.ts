@@ -3,6 +3,7 @@
 
 import { encodePart, isPlainObject } from "./data.ts";
 import { Reference, type Sharing, sharingFor } from "./sharing.ts";
+import { sourceOf } from "./view_source.ts";
 
 /** Values with fewer parts than this are written in one go, which is faster. */
 const partsAtOnceMax = 100;
@@ -136,7 +137,7 @@ export function countDown(value: unknown, left: number): number {
     return left;
   }
   // During a snapshot, a Map's own iterator would first save all of its values: see capture_guard.ts.
-  const parts = value instanceof Map ? Map.prototype.entries.call(value) : value;
+  const parts = value instanceof Map ? Map.prototype.entries.call(sourceOf(value)) : value;
   for (const part of parts as Iterable<unknown>) {
     if (--left <= 0) break;
     left = countDown(part, left);

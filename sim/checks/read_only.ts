@@ -4,6 +4,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { isObject } from "../../core/data/record.ts";
 import { ViewError } from "./code_errors.ts";
+import { withCloning, withoutViews } from "../../core/data/view_source.ts";
 
 /** The read-only methods of Maps and Sets, which return parts of them. */
 const readers: ReadonlySet<PropertyKey> = new Set([
@@ -26,9 +27,6 @@ function unfrozen(data: object): object {
   ) return data;
   return Array.isArray(data) ? [...data] : { ...data };
 }
-
-// deno-lint-ignore ovid/virtual -- only structuredClone is used, which is deterministic
-const globals: { structuredClone(value: unknown, options?: object): unknown } = globalThis;
 
 function refuse(): never {
   throw new ViewError("Cannot change the state of an agent: it is here to be looked at");
@@ -65,36 +63,9 @@ export class ReadOnly {
    * Calls `act` with a `structuredClone` that accepts views. The built-in one refuses any proxy.
    */
   withCloning<T>(act: () => T): T {
-    const clone = globals.structuredClone;
-    globals.structuredClone = (value, options) => clone(this.#unwrap(value, new Map()), options);
-    try {
-      return act();
-    } finally {
-      globals.structuredClone = clone;
-    }
-  }
-
-  /** `value` with the data in place of each view in it. `copies` preserves circular references. */
-  #unwrap<T>(value: T, copies: Map<object, object>): T;
-  #unwrap(value: unknown, copies: Map<object, object>): unknown {
-    if (!isObject(value)) return value;
-    const known = this.#originals.get(value) ?? copies.get(value);
-    if (known !== undefined) return known;
-    const unwrap = (part: unknown) => this.#unwrap(part, copies);
-    const register = <C extends object>(copy: C): C => (copies.set(value, copy), copy);
-    if (value instanceof Map) {
-      const copy = register(new Map());
-      for (const [key, part] of value) copy.set(unwrap(key), unwrap(part));
-    } else if (value instanceof Set) {
-      const copy = register(new Set());
-      for (const part of value) copy.add(unwrap(part));
-    } else if (
-      Array.isArray(value) || Object.prototype.toString.call(value) === "[object Object]"
-    ) {
-      const copy = register(Array.isArray(value) ? value.slice() : { ...value });
-      for (const [key, part] of Object.entries(copy)) Reflect.set(copy, key, unwrap(part));
-    }
-    return copies.get(value) ?? value;
+    const source = (part: object) => this.#originals.get(part) ?? part;
+    // The data of a volatile state may hold the views that its handlers have got.
+    return withCloning(act, (value) => withoutViews(withoutViews(value, source)));
   }
 
   #get(target: object, key: PropertyKey): unknown {

@@ -1,6 +1,6 @@
 // A change in place, or a value that would not come back, fails its step. The hosts here have no checks, as on a box.
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { type } from "arktype";
 import { Buffer } from "node:buffer";
 import { defineAgent } from "ovid";
@@ -8,29 +8,34 @@ import * as v from "valibot";
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { pick, type Random, randomInteger, seededRandom } from "../../random.ts";
+import { MapStores } from "../store/map_store.ts";
 
 type Act = (durable, ctx) => unknown;
 
 const updated = { durable: z.object({ a: z.any().optional(), b: z.any().optional() }) };
 
 /** Runs an agent each of whose handlers calls the function that the test has passed last. */
-function hosted(parts: object, define = (definition) => defineAgent(definition)) {
+function hosted(parts: object, define = (definition) => defineAgent(definition), storage?) {
   const key = z.object({ key: z.string() });
   let act: Act = () => {};
   let count = 0;
   const serve = ({ durable }, _, ctx) => void (act(durable, ctx), ctx.answer({ type: "done" }));
-  const agent = new Stepper(define({
-    type: "it",
-    protocol: { go: key, get: key, done: z.object({}) },
-    requests: { go: "done" },
-    queries: { get: "done" },
-    timers: ["ring"],
-    activities: { work: { input: z.null(), output: z.null() } },
-    on: { go: serve, get: serve },
-    onTimer: { ring: ({ durable }, ctx) => void act(durable, ctx) },
-    onResult: { work: ({ durable }, _, ctx) => void act(durable, ctx) },
-    ...parts,
-  }));
+  const agent = new Stepper(
+    define({
+      type: "it",
+      protocol: { go: key, get: key, done: z.object({}) },
+      requests: { go: "done" },
+      queries: { get: "done" },
+      timers: ["ring"],
+      activities: { work: { input: z.null(), output: z.null() } },
+      on: { go: serve, get: serve },
+      onTimer: { ring: ({ durable }, ctx) => void act(durable, ctx) },
+      onResult: { work: ({ durable }, _, ctx) => void act(durable, ctx) },
+      ...parts,
+    }),
+    {},
+    storage,
+  );
   agent.options = { checks: false };
   agent.restart();
   const ask = (type: string) => agent.request("ann", ++count, { type, key: "k" });
@@ -123,9 +128,9 @@ const styles = {
     parts: {
       durable: () => ({}),
       record: z.tuple([z.string(), z.int()]),
-      apply: (durable, [name, seed]) => void (durable[name] = valueOf(seed, false)),
+      apply: (durable, [name, seed]) => void (durable[name] = valueOf(seed, true)),
     },
-    mayBeLarge: false,
+    mayBeLarge: true,
   },
 };
 
@@ -231,7 +236,7 @@ Deno.test("a change of a value after ctx.update fails, unless a later update sto
   assertEquals(read(), { a: [1, 2] });
 });
 
-Deno.test("with apply, a change of a large field or of what is looked up in it fails", () => {
+Deno.test("with apply, a change anywhere in a large field fails", () => {
   // These fields are too large for the sample.
   const length = 25_000;
   const { step, read } = hosted({
@@ -245,6 +250,16 @@ Deno.test("with apply, a change of a large field or of what is looked up in it f
     ({ list }) => list.pop(),
     ({ list }) => list.reverse(),
     ({ list }) => list.find(({ n }) => n === 900).n++,
+    ({ list }) => list[20_000].n++,
+    ({ list }) => list[3] = { n: 0 },
+    ({ list }) => list.forEach((row) => row.n++),
+    ({ list }) => list.filter(({ n }) => n > 9)[0].n++,
+    ({ list }) => list.toReversed()[0].n++,
+    ({ list }) => Object.getOwnPropertyDescriptor(list, 1).value.n++,
+    ({ map }) => map.forEach((row) => row.n++),
+    ({ map }) => [...map][900][1].n++,
+    ({ map }) => map.values().next().value.n++,
+    new Function("durable", "for (const row of durable.list) row.n++"),
     ({ map }) => map.set(5, 0),
     ({ map }, ctx) => {
       const row = map.get(7);
@@ -254,9 +269,143 @@ Deno.test("with apply, a change of a large field or of what is looked up in it f
   ];
   for (const change of changes) assertMatch(step(change), /changed durable.(list|map).* in place/);
   assertEquals(JSON.stringify(read(), (_, part) => part instanceof Map ? [...part] : part), before);
+});
+
+/** An agent whose record `n` adds so many rows. A state of 25,000 is too large for the sample. */
+const growing = {
+  durable: () => ({ list: [], tags: new Set(), at: new Date(0), bytes: Uint8Array.of(1) }),
+  record: z.int(),
+  apply(durable, n) {
+    for (const row of rows(n)) durable.list.push(row);
+    durable.tags.add(durable.list[0]);
+    durable.at.setTime(n);
+    durable.bytes[0]++;
+  },
+};
+
+for (const keys of [{}, { keyedBy: "key" }]) {
+  const where = `${keys.keyedBy ? "with" : "without"} keys`;
+
+  Deno.test(`a change fails in the step that makes a state large, ${where}`, () => {
+    const { step, read } = hosted({ ...growing, ...keys });
+    const error = step(({ list }, ctx) => (ctx.append(25_000), list[9000].n++, ctx.append(1)));
+    assertMatch(error, /on.go has changed durable.list\[9000\].n in place/);
+    assertEquals(step((_, ctx) => (ctx.append(25_000), ctx.append(1))), "");
+    assertEquals(read().list, [...rows(25_000), { n: 0 }]);
+  });
+
+  Deno.test(`a change fails through a part that the volatile state has kept, ${where}`, () => {
+    const changes = [
+      (kept) => kept.row.n++,
+      (kept) => kept.byRow.keys().next().value.n++,
+      (kept) => kept.at.setTime(5),
+      (kept) => kept.bytes[0]++,
+    ];
+    for (const [change, first] of changes.flatMap((each) => [[each, 1], [each, 25_000]])) {
+      let kept;
+      const { step } = hosted({ ...growing, ...keys, init: () => ({ kept: kept = {} }) });
+      step((_, ctx) => ctx.append(first));
+      step(({ list: [row], at, bytes }) => {
+        Object.assign(kept, { row, byRow: new Map([[row, 1]]), at, bytes });
+      });
+      step((_, ctx) => ctx.append(25_000));
+      assertEquals(step(({ list }) => assert(kept.row === list[0] && kept.byRow.has(list[0]))), "");
+      assertMatch(step(() => change(kept)), /has changed durable.* in place/);
+    }
+  });
+
+  Deno.test(`a handler reads a large state as it reads a small one, ${where}`, () => {
+    const { step } = hosted({ ...growing, ...keys });
+    step((_, ctx) => ctx.append(300));
+    const error = step((durable, ctx) => {
+      const { list, tags, at, bytes } = durable;
+      ctx.append(2);
+      assertEquals([list.length, +at, new TextDecoder().decode(bytes)], [302, 2, "\x03"]);
+      assertEquals([list.indexOf(list[5]), tags.has(list[0]), [...tags][0] === list[0]], [
+        5,
+        true,
+        true,
+      ]);
+      assert(
+        tags.union(new Set([list[0]])).size === 1 && tags instanceof Set && Array.isArray(list),
+      );
+      assertEquals(JSON.stringify([].concat(list).slice(0, 2)), '[{"n":0},{"n":1}]');
+      const copy = structuredClone({ list, sorted: list.toSorted((a, b) => b.n - a.n) });
+      copy.sorted[0].n++;
+      assertEquals([copy.list[299].n, list[299].n], [300, 299]);
+    });
+    assertEquals(error, "");
+  });
+
+  Deno.test(`a subclass or a getter that apply stores in a large field survives a restart, ${where}`, () => {
+    const values = [
+      () => new (class Tally extends Map {})(),
+      () => ({
+        n: 1,
+        get twice() {
+          return 2 * this.n;
+        },
+      }),
+    ];
+    for (const make of values) {
+      const { agent, step } = hosted(
+        {
+          ...keys,
+          durable: () => ({ list: rows(25_000) }),
+          record: z.null(),
+          apply: ({ list }) => void list.push(make()),
+        },
+        undefined,
+        { stores: new MapStores() },
+      );
+      const shapeOf = (
+        value,
+      ) => [value.constructor.name, typeof Object.getOwnPropertyDescriptor(value, "twice")?.get];
+      assertEquals(step((_, ctx) => ctx.append(null)), "");
+      if (keys.keyedBy) agent.checkpoint();
+      else assertThrows(() => agent.checkpoint(), TypeError, "expected plain data");
+      step(() => {});
+      assertEquals(agent.notes.includes("entity.unwritable"), "keyedBy" in keys);
+      agent.restart();
+      assertEquals(step(({ list }) => assertEquals(shapeOf(list.at(-1)), shapeOf(make()))), "");
+    }
+  });
+}
+
+Deno.test("what prepare or index gets of a large state cannot be changed", () => {
   let kept;
-  step(({ list }) => kept = list, "get");
-  assert(!Object.hasOwn(kept, "find"));
+  const prepared = hosted({
+    ...growing,
+    durable: () => ({ list: rows(25_000) }),
+    *prepare({ durable }) {
+      yield;
+      kept = durable.list[9000];
+    },
+  });
+  assertMatch(prepared.step(() => kept.n++), /changed durable.list\[9000\].n in place/);
+  const index = ({ list }) => ({ n: list.length > 25_000 ? list[7].n++ : 0 });
+  const { step } = hosted({ ...growing, keyedBy: "key", index });
+  assertEquals(step((_, ctx) => ctx.append(25_000)), "");
+  assertMatch(step((_, ctx) => ctx.append(1)), /index has changed durable.list\[7\].n/);
+});
+
+Deno.test("an agent with apply can update a large state from its own parts", () => {
+  const { step, read } = hosted({
+    durable: z.object({
+      list: z.array(z.object({ n: z.int() })).default([]),
+      byName: z.map(z.string(), z.any()).default(() => new Map()),
+    }),
+    record: z.null(),
+    apply: ({ list }) => void list[0].n++,
+  });
+  const acts: Act[] = [
+    (_, ctx) => ctx.update({ list: rows(300), byName: new Map([["a", new Map()]]) }),
+    ({ list, byName }, ctx) => ctx.update({ list: [...list, { n: 300 }], byName }),
+    (durable, ctx) => ctx.update({ ...durable, byName: new Map(durable.byName) }),
+    (_, ctx) => ctx.append(null),
+  ];
+  for (const act of acts) assertEquals(step(act), "");
+  assertEquals(read(), { list: rows(301).with(0, { n: 1 }), byName: new Map([["a", new Map()]]) });
 });
 
 Deno.test("storing a subclass, a class instance or a getter fails, by ctx.update or by apply", () => {

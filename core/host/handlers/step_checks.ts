@@ -20,11 +20,14 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
   if (result !== undefined) refusePromise(result);
   if (scope?.isChanged) instance.requireLoadable(durable);
   if (scope?.isChanged && instance.definition.index) {
-    const fields = indexFieldsOf(instance.definition, durable, scope.key);
-    instance.guard.requireUnchanged("index");
-    if (instance.definition.search) {
-      checkSearch(instance.definition, durable, scope.key);
-      instance.guard.requireUnchanged("search");
+    const { guard, definition } = instance;
+    const fields = guard.read(
+      "index",
+      durable,
+      (each) => indexFieldsOf(definition, each, scope.key),
+    );
+    if (definition.search) {
+      guard.read("search", durable, (each) => checkSearch(definition, each, scope.key));
     }
     if (scope.claims) requireUnique(step, scope.claims, fields);
     if (scope.key !== undefined) instance.listWrites?.noteFields(scope.key, fields);

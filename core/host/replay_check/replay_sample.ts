@@ -1,5 +1,5 @@
 // Checks for a sample of the steps of an agent with `apply` that a restart would give the state that the step leaves, and
-// fails the step if not. It finds what ../handlers/state_guard.ts cannot afford to look for in each step.
+// fails the step if not. It finds an `apply` or a `durable` that depends on more than its arguments.
 //
 // Each handler has a budget that grows with time, and a check is charged by the size of its state. So a handler that is
 // seldom called is always checked, even in its rare branches, and the cost for a busy one has a limit.

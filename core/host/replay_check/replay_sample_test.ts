@@ -1,4 +1,4 @@
-// The sample finds what the guard of each step cannot: changes deep in large fields, and an impure `apply`.
+// The sample finds what the guard of each step cannot: an impure `apply` or `durable`.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Buffer } from "node:buffer";
@@ -23,7 +23,8 @@ function hosted(parts: object, act: (durable, ctx, n) => unknown, checks = false
     ...parts,
   }));
   agent.options = { checks };
-  agent.restart();
+  // With the same definition, a restart would take a snapshot, which refuses a subclass.
+  agent.restart({ ...agent.definition });
   let count = 0;
   const go = (n = 1): string => {
     agent.request("ann", ++count, { type: "go", key: "k", n });
@@ -34,15 +35,6 @@ function hosted(parts: object, act: (durable, ctx, n) => unknown, checks = false
 
 for (const keys of [{}, { keyedBy: "key" }]) {
   const where = `${keys.keyedBy ? "with" : "without"} keys`;
-
-  Deno.test(`canary: a change deep in a large field fails, and so does each retry, ${where}`, () => {
-    for (const checks of [false, true]) {
-      const { go } = hosted(keys, ({ rows }, ctx) => (rows[7].n++, ctx.append(1)), checks);
-      for (let n = 0; n < 60; n++) {
-        assertMatch(go(), /would change durable.rows\[7\].n after on.go/);
-      }
-    }
-  });
 
   Deno.test(`a right handler runs once for each message, and does not fail, ${where}`, () => {
     let calls = 0;
@@ -95,10 +87,8 @@ Deno.test("a Buffer and a shared object are no mistakes", () => {
 
 Deno.test("a busy handler is checked seldom, and again as time passes", () => {
   let applied = 0;
-  const { agent, go } = hosted({ apply: () => void applied++ }, ({ rows }, ctx, n) => {
-    ctx.append(1);
-    if (n < 0) rows[0].n++;
-  });
+  const apply = ({ rows }, n) => void (applied++, n < 0 && (rows[0].n = applied));
+  const { agent, go } = hosted({ apply }, (_, ctx, n) => ctx.append(n));
   for (let n = 0; n < 1000; n++) go(n);
   assert(applied > 1010 && applied < 1100, `${applied - 1000} replays`);
   agent.advance(1000);

@@ -5,7 +5,8 @@ import { copyData } from "../../data/data.ts";
 import { differenceOf, type StateDifference } from "../../text/difference.ts";
 import { isEqual } from "../../data/equal.ts";
 import { readJson } from "../../data/json.ts";
-import { keepShared } from "../../data/sharing.ts";
+import { Sharing } from "../../data/sharing.ts";
+import { sourceOf } from "../../data/view_source.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import type { Guard, Monitor } from "../../definitions/monitor.ts";
 import { unlessThrown } from "../../error.ts";
@@ -30,7 +31,7 @@ export interface ReplayComparison {
 
 /** A state as a store would give it back, in a list; undefined if it is not plain data. */
 const reloaded = (durable: unknown): unknown[] | undefined =>
-  unlessThrown(() => copyData(keepShared([durable])));
+  unlessThrown(() => copyData([durable], new Sharing()));
 
 export interface StepReplayOptions {
   /** Selects what is copied and compared of a state. */
@@ -54,13 +55,15 @@ export class StepReplay {
   readonly #partOf: (durable: unknown) => unknown;
   readonly #trustsApply: boolean;
   readonly #isInitial: boolean;
+  /** The replay that had begun before this one. */
+  readonly #outer: DurableState["observer"];
   #copy: unknown[] | undefined;
   /** The records that the copy lacks. */
   readonly #records: unknown[] = [];
   #isTrusting = false;
   #difference: StateDifference | undefined;
 
-  /** Call it just before the handler, with the state that the handler gets. */
+  /** Call it just before the handler or between its records, with the state that the handler gets. */
   constructor(
     { instance }: ReplayedStep,
     state: { readonly durable?: unknown },
@@ -73,10 +76,16 @@ export class StepReplay {
     this.#trustsApply = trustsApply;
     this.#copy = reloaded(partOf(state.durable));
     this.#isInitial = isInitial;
+    this.#outer = instance.durable.observer;
     instance.durable.observer = this;
   }
 
+  get #durable(): unknown {
+    return sourceOf(this.#state.durable);
+  }
+
   beforeApply(text: string): void {
+    this.#outer?.beforeApply(text);
     const record = readJson(text);
     const own = this.#instance.definition.derived?.entity ? (record as unknown[])[1] : record;
     // The deletion of an entity has only its key.
@@ -89,9 +98,10 @@ export class StepReplay {
   }
 
   afterApply(): void {
+    this.#outer?.afterApply();
     if (!this.#isTrusting) return;
     this.#records.length = 0;
-    this.#copy = reloaded(this.#partOf(this.#state.durable));
+    this.#copy = reloaded(this.#partOf(this.#durable));
     if (this.#copy !== undefined) {
       this.#instance.definition.derived?.updates?.markComplete(this.#copy[0]);
     }
@@ -110,7 +120,7 @@ export class StepReplay {
   #compare(): ReplayComparison {
     const replayed = this.#copy && this.#replay(this.#copy[0]);
     if (replayed === undefined) return {};
-    const live = this.#partOf(this.#state.durable);
+    const live = this.#partOf(this.#durable);
     const stored = this.#partOf(replayed);
     // This finds most states equal without another copy. It throws if they have a cycle.
     if (unlessThrown(() => isEqual(live, stored)) !== false) return { replayed };

@@ -3,6 +3,7 @@
 
 import { dataDepthMax, isFields, isPlainObject, kindName } from "../../data/data.ts";
 import { showPath } from "../../text/wording.ts";
+import { baseClassOf } from "../../data/stored_as_is.ts";
 
 /** The most values that one survey visits. A field may have half of those that the earlier fields have left. */
 export const surveyedValuesMax = 40_000;
@@ -111,11 +112,4 @@ export class StateSurvey {
     this.loss ??= { field: showPath([...this.#path, ...steps]), why };
     return false;
   }
-}
-
-function baseClassOf(value: object): string | undefined {
-  if (Array.isArray(value)) return "Array";
-  if (value instanceof Map) return "Map";
-  if (value instanceof Set) return "Set";
-  return value instanceof Date ? "Date" : undefined;
 }

@@ -33,6 +33,9 @@ import type { EntityIndex } from "../index/entity_index.ts";
 import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
 import { presentFields, presentWords, unsearchable } from "../index/present.ts";
 import { formatUnindexed } from "../index/unindexed.ts";
+import { isObject } from "../../data/record.ts";
+import { requireAllStoredAsIs } from "../../data/stored_as_is.ts";
+import { hasOwnApply } from "../../definitions/monitor.ts";
 
 export interface CacheOptions {
   readonly rows: Rows;
@@ -676,7 +679,10 @@ export class EntityCache {
     if (this.isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
     try {
       const loaded = this.#loaded(entry);
-      const state = this.#code.definition.derived?.updates?.stored(loaded) ?? loaded;
+      const { definition } = this.#code;
+      const state = definition.derived?.updates?.stored(loaded) ?? loaded;
+      // The step of an update has checked its values, but that of `apply` only its small fields.
+      if (hasOwnApply(definition) && isObject(loaded)) requireAllStoredAsIs(loaded);
       if (this.#digests === undefined) return formatRow({ version, state });
       return formatReplicaRow(key, version, state);
     } catch (error) {
