@@ -11,7 +11,9 @@ import type { Received } from "../../core/contract/agent.ts";
 import { type AgreedChange, configAgentOn, isFinished } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
 import { isMajority } from "../../core/grid/majority.ts";
+import { compareBallots } from "./ballot.ts";
 import { adopt, tellProgress } from "./progress.ts";
+import { abstains } from "./recall.ts";
 import type {
   ChangeBallot,
   ConfigAgent,
@@ -23,9 +25,6 @@ type Message<K extends keyof typeof configAgentProtocol> = Received<typeof confi
 
 /** How long a proposer waits for a phase, and a voter for the outcome. The range keeps two from outbidding each other. */
 const retryMs = [300, 900] as const;
-
-const compare = ([roundA, boxA]: ChangeBallot, [roundB, boxB]: ChangeBallot): number =>
-  roundA - roundB || (boxA < boxB ? -1 : Number(boxA > boxB));
 
 /** The fingerprint of the version that the box runs, or has run before the change that is under way. */
 export function fingerprintAt(
@@ -67,6 +66,7 @@ export function awaitOutcome(ctx: ConfigAgentContext): void {
 
 /** Phase 1a. */
 function prepare(state: ConfigAgent, change: AgreedChange, ctx: ConfigAgentContext): void {
+  if (abstains(state)) return;
   state.round = Math.max(state.round, state.durable.promised?.[0] ?? 0) + 1;
   const ballot: ChangeBallot = [state.round, ctx.attrs.box];
   // Stored first, so that it never uses a ballot twice.
@@ -95,7 +95,8 @@ function mayFollow(
     if (number <= (progress?.change.number ?? 0)) tellProgress(state, ctx.from, ctx);
     return false;
   }
-  if (promised === undefined || compare(ballot, promised) >= 0) return true;
+  if (abstains(state)) return false;
+  if (promised === undefined || compareBallots(ballot, promised) >= 0) return true;
   ctx.reply({ type: "ovid.outbid", number, ballot: promised });
   return false;
 }
@@ -121,7 +122,9 @@ function answered(
   { from }: ConfigAgentContext,
 ) {
   if (proposal?.phase !== phase || proposal.change.number !== number) return undefined;
-  if (compare(ballot, proposal.ballot) !== 0 || proposal.answered.includes(from)) return undefined;
+  if (compareBallots(ballot, proposal.ballot) !== 0 || proposal.answered.includes(from)) {
+    return undefined;
+  }
   const voters = proposal.change.from.boxes;
   if (!voters.some((box) => configAgentOn(box) === from)) return undefined;
   proposal.answered.push(from);
@@ -137,7 +140,9 @@ export function onPromise(
   const { proposal, isComplete } = answered(state, "prepare", promise, ctx) ?? {};
   if (proposal === undefined) return;
   const { vote } = promise;
-  if (vote && (proposal.votedAt === undefined || compare(vote.ballot, proposal.votedAt) > 0)) {
+  if (
+    vote && (proposal.votedAt === undefined || compareBallots(vote.ballot, proposal.votedAt) > 0)
+  ) {
     assert(vote.change.number === proposal.change.number, "a vote is for the next change");
     proposal.change = vote.change;
     proposal.votedAt = vote.ballot;

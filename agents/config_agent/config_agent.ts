@@ -1,8 +1,14 @@
 // The config agent of a box: the agent that takes it from one version of its grid to the next (see core/grid/change.ts). It
-// stores and sends nothing until the first change. This file is the wiring: agreement.ts decides which change is next, and
+// stores and sends nothing until the first change or lost disk. This file is the wiring: agreement.ts decides which change is next, and
 // progress.ts carries it through its stages. The box does the rest when its config agent tells it to enter one.
 
-import { configAgentType, entering, isFinished, standingBy } from "../../core/grid/change.ts";
+import {
+  configAgentType,
+  entering,
+  isConfigAgent,
+  isFinished,
+  standingBy,
+} from "../../core/grid/change.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import {
   awaitOutcome,
@@ -27,6 +33,7 @@ import {
   type Stored,
 } from "./protocol.ts";
 import { defineSystemAgent } from "../../core/host/system_agent.ts";
+import { abstains, awaitedBy, latestVoteOf, onLostDisk, onReport, recall } from "./recall.ts";
 
 function applyRecord(stored: Stored, { stage, done = [], ...fields }: ConfigAgentRecord): void {
   if (fields.progress !== undefined) {
@@ -51,11 +58,13 @@ function start(state: ConfigAgent, ctx: ConfigAgentContext): void {
   }
   if (progress !== undefined) enter(state, ctx);
   if (state.durable.vote !== undefined) awaitOutcome(ctx);
+  recall(state, ctx);
 }
 
 function report(state: ConfigAgent, ctx: ConfigAgentContext): void {
-  const { progress, disk, vote } = state.durable;
-  const pending = (state.proposal ?? vote)?.change.id;
+  const { progress, disk, promised } = state.durable;
+  const pending = (state.proposal ?? state.durable.vote)?.change.id;
+  const vote = latestVoteOf(state);
   ctx.reply({
     type: "ovid.report",
     report: {
@@ -64,6 +73,8 @@ function report(state: ConfigAgent, ctx: ConfigAgentContext): void {
       ...progress && { progress },
       ...disk && { disk },
       ...pending && { pending },
+      ...abstains(state) && { awaited: awaitedBy(state, ctx) },
+      ...isConfigAgent(ctx.from) && { ...promised && { promised }, ...vote && { vote } },
     },
   });
 }
@@ -74,7 +85,7 @@ export const configAgent: AgentDefinition = defineSystemAgent({
   attrs: configAgentAttrs,
   protocol: configAgentProtocol,
   fromClients: [],
-  timers: ["propose", "tell"],
+  timers: ["propose", "tell", "recall"],
   record: configAgentRecord,
   durable: (): Stored => ({}),
   apply: applyRecord,
@@ -82,6 +93,7 @@ export const configAgent: AgentDefinition = defineSystemAgent({
     proposal: undefined,
     round: 0,
     positions: new Map(),
+    recalled: new Map(),
     heardAt: new Map(),
     stageAt: 0,
     hasEntered: false,
@@ -118,6 +130,8 @@ export const configAgent: AgentDefinition = defineSystemAgent({
     "ovid.accept": onAccept,
     "ovid.accepted": onAccepted,
     "ovid.outbid": onOutbid,
+    "ovid.lostDisk": onLostDisk,
+    "ovid.report": onReport,
     "ovid.position": onPosition,
     "ovid.progress": (state, { progress }, ctx) => adopt(state, progress, ctx),
     "ovid.entered"(state, { id, stage }, ctx) {
@@ -134,5 +148,5 @@ export const configAgent: AgentDefinition = defineSystemAgent({
     },
     "ovid.done": (state, { task }, ctx) => finishTask(state, task, ctx),
   },
-  onTimer: { propose: proposeAgain, tell },
+  onTimer: { propose: proposeAgain, tell, recall },
 }, { skipsTurns: true, ignoresFullDisk: true });

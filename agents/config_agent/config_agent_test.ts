@@ -30,7 +30,7 @@ const changeOf = (id) => ({
 });
 
 /** Runs two changes at once for a minute; faults end after ten seconds. Returns what each box has entered. */
-function race(seed, { forgetsVotes = false } = {}) {
+function race(seed, { forgetsVotes = false, losesDisks = false, isTold = true } = {}) {
   const random = seededRandom(BigInt(seed));
   const grid = { file: "", agents: new Map(), boxes, plugins: new Map() };
   const disks = new Map(boxes.map((box) => [box, []]));
@@ -41,6 +41,9 @@ function race(seed, { forgetsVotes = false } = {}) {
   let sent = 0;
   const post = (box, from, message) =>
     flying.push({ at: now + randomInteger(random, 0, 40), box, from, message });
+  /** With lost disks, a box is cut off for a while once it has begun a change. */
+  const isCutOff = (...ends) =>
+    losesDisks && now < 5000 && ends.some((box) => box !== "b" && entered.get(box).length > 0);
   function carry(box, { appends, sends, faults }) {
     assertEquals(faults, []);
     disks.get(box).push(...appends.map(({ record }) => record));
@@ -51,11 +54,14 @@ function race(seed, { forgetsVotes = false } = {}) {
         entered.get(box).push([id, stage]);
         post(box, boxItself, { type: "ovid.entered", id, stage });
         if (stage === 1 && box === "d") post(box, boxItself, { type: "ovid.done", task: "moved" });
-      } else if (agent !== "user" && (now > 10_000 || random() > 0.2)) post(to, from, message);
+      } else if (agent !== "user" && !isCutOff(box, to) && (now > 10_000 || random() > 0.2)) {
+        post(to, from, message);
+      }
     }
   }
   const imageOf = (box) => ({ snapshot: undefined, records: [...disks.get(box)] });
-  function start(box) {
+  function start(box, hasLostDisk = false) {
+    if (hasLostDisk) disks.set(box, []);
     if (forgetsVotes) disks.set(box, disks.get(box).filter((each) => !each.includes("promised")));
     const host = new Host({
       box,
@@ -67,8 +73,15 @@ function race(seed, { forgetsVotes = false } = {}) {
     });
     hosts.set(box, host);
     carry(box, host.boot(now, new Map([[configAgentOn(box), imageOf(box)]])));
+    if (!hasLostDisk) return;
+    // No link outlives its box.
+    flying = flying.filter(({ from }) => from !== configAgentOn(box));
+    const message = { type: "ovid.lostDisk", id: `${now}`, boxes: old };
+    const envelope = { from: boxItself, to: configAgentOn(box), message };
+    if (isTold) carry(box, host.step(now, [{ kind: "mail", envelope }]));
+    flying = flying.filter((each) => each.box !== box || each.message.type !== "ovid.report");
   }
-  boxes.forEach(start);
+  for (const box of boxes) start(box);
   for (; now < 60_000; now += now < 20_000 ? 10 : 100) {
     if (now % 500 === 0 && now <= 11_000) {
       post("a", "user", { type: "ovid.propose", change: changeOf("x") });
@@ -76,6 +89,7 @@ function race(seed, { forgetsVotes = false } = {}) {
     }
     if (now === 30_000) sent = 0;
     if (now < 10_000 && random() < 0.1) start(boxes[randomInteger(random, 0, 3)]);
+    if (losesDisks && now < 3000 && random() < 0.1) start("b", true);
     const due = flying.filter(({ at }) => at <= now);
     flying = flying.filter(({ at }) => at > now);
     for (const [box, host] of hosts) {
@@ -109,6 +123,20 @@ slow.test("config agents agree on one of two changes, finish it, and fall silent
 slow.test("canary: config agents that forget their votes let both changes begin", () => {
   const seeds = Array.from({ length: 300 }, (_, seed) => seed);
   assert(seeds.some((seed) => winnersOf(race(seed, { forgetsVotes: true })).size > 1));
+});
+
+slow.test("config agents agree on one of two changes, though a voter loses its disk again and again", () => {
+  for (let seed = 1; seed <= 15; seed++) {
+    const run = race(seed, { losesDisks: true });
+    assertEquals(winnersOf(run).size, 1, `seed ${seed}`);
+    assert(run.stored.every(({ progress }) => isFinished(progress)), `seed ${seed}`);
+    assertEquals([run.sent, run.stored[1].lostDisk.isRecalled], [0, true], `seed ${seed}`);
+  }
+});
+
+slow.test("canary: a voter that is not told of its lost disk lets both changes begin", () => {
+  const seeds = Array.from({ length: 30 }, (_, seed) => seed + 1);
+  assert(seeds.some((seed) => winnersOf(race(seed, { losesDisks: true, isTold: false })).size > 1));
 });
 
 Deno.test("a box that stands by does not go back to an earlier change", () => {

@@ -32,6 +32,11 @@ export type ConfigReport = {
   readonly disk?: string;
   /** The id of a change that it has proposed or voted for, and that is not known to be agreed yet. */
   readonly pending?: string;
+  /** Set while it abstains after a lost disk: the boxes that it has yet to hear from. */
+  readonly awaited?: readonly string[];
+  /** Only for another config agent: see recall.ts. */
+  readonly promised?: ChangeBallot;
+  readonly vote?: ChangeVote;
 };
 
 type Test = (value: unknown) => boolean;
@@ -105,6 +110,8 @@ export const configAgentProtocol = {
   "ovid.entered": schema<{ id: string; stage: number }>({ id: text, stage: integer }),
   /** From the box: there is a new link to that box, which may have lost its disk meanwhile. */
   "ovid.linked": schema<{ box: string }>({ box: text }),
+  /** From the box: it has run on another disk. `id` tells this loss from an earlier one. */
+  "ovid.lostDisk": schema<{ id: string; boxes: readonly string[] }>({ id: text, boxes: texts }),
   "ovid.done": schema<{ task: string }>({ task: text }),
 };
 
@@ -129,6 +136,12 @@ export type Stored = {
   /** The ballot that the agent has promised in the agreement on the next change. */
   promised?: ChangeBallot;
   vote?: ChangeVote;
+  /** The latest loss of a disk, with the boxes of the grid at that time: see recall.ts. */
+  lostDisk?: {
+    readonly id: string;
+    readonly boxes: readonly string[];
+    readonly isRecalled: boolean;
+  };
 };
 
 /** A record sets fields of {@linkcode Stored}, or moves its progress on. */
@@ -139,6 +152,7 @@ export const configAgentRecord: Schema<ConfigAgentRecord> = schema<ConfigAgentRe
   progress: optional(progress),
   promised: optional(ballot),
   vote: optional(having({ ballot, change })),
+  lostDisk: optional(having({ id: text, boxes: texts })),
   stage: optional(integer),
   done: optional(texts),
 });
@@ -161,6 +175,11 @@ export interface ConfigVolatile {
   round: number;
   /** By box: where the others have said that they are. */
   positions: Map<string, Position>;
+  /** By box: what it has reported since this box has lost its disk, and the number of this box's change at that time. */
+  recalled: Map<
+    string,
+    { number: number; promised: ChangeBallot | undefined; vote: ChangeVote | undefined }
+  >;
   /** By box: when it was last heard. */
   heardAt: Map<string, number>;
   /** When this config agent came to its stage. */
@@ -176,7 +195,7 @@ export type ConfigAgentContext = Context<
   ConfigAgentAttrs,
   typeof configAgentProtocol,
   never,
-  "propose" | "tell",
+  "propose" | "tell" | "recall",
   ConfigAgentRecord,
   never
 >;

@@ -23,6 +23,7 @@ import members from "../../../examples/embedded/members.ts";
 import { freePorts } from "../../../tests/ports.ts";
 import { Proposer } from "../../../tests/rigs/proposer.ts";
 import { realFiles } from "../../../box/journal/files.ts";
+import { readGridRecord } from "../../../box/journal/grid_record.ts";
 import { readData } from "../../../box/journal/recovery.ts";
 import { checkData } from "../../../cli/project/check_data.ts";
 import { eventually } from "../../../tests/eventually.ts";
@@ -463,4 +464,30 @@ Deno.test("of two copies with data from a release, neither gives way", async () 
     await eventually(`${box} to object`, () => site.status(box).objections?.length === 1);
     assertStringIncludes(site.log(box), "both copies may acknowledge writes");
   }
+});
+
+Deno.test("a box that has lost its disk votes on a change only after it has heard from all others", async () => {
+  await using site = new Site();
+  const [a, b, c] = site.boxes;
+  const old = await site.grid("old.json", { group: [a, b, c], first: c });
+  const next = await site.grid("next.json", { group: [a, b, c], first: c, second: c });
+  await site.start(old, [a, b, c], { isNew: true, useSecret: true });
+  const linked = () => [b, c].every((box) => site.status(box).links.every(({ up }) => up));
+  const remembers = () => readGridRecord(site.journal(old, c))?.disks?.[b] !== undefined;
+  await eventually("c knows the disk of b", () => linked() && remembers());
+  await site.stop([a, b]);
+  Deno.removeSync(dataFolder(old.path, b), { recursive: true });
+  await site.start(old, [b], { useSecret: true });
+  await assertRejects(
+    () => applyGrid(old, next),
+    Error,
+    `it needs ${a}, which may know of a vote that ${b} lost with a disk`,
+  );
+  await site.start(old, [a], { useSecret: true });
+  await eventually(
+    "b may vote",
+    async () => (await new Proposer(old, next).report(b)).awaited === undefined,
+  );
+  await site.stop([a]);
+  assertEquals((await applyGrid(old, next)).outcome, "applied");
 });
