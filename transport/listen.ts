@@ -65,7 +65,7 @@ export async function requireVacant(
  * Yields accepted connections until the listener is closed or `signal` aborts. A failed accept, as
  * for lack of file descriptors, is retried.
  *
- * @param failed Called for the first of several failures in a row.
+ * @param failed Called for the first of several failures in a row, and when another program has taken the address.
  */
 export async function* arrivals(
   listener: Listener,
@@ -73,15 +73,16 @@ export async function* arrivals(
   failed: (error: unknown) => void,
   clock: Clock = systemClock,
 ): AsyncGenerator<Connection, void> {
-  for (let isFailing = false; !signal.aborted;) {
+  for (let failure: "in use" | "other" | undefined; !signal.aborted;) {
     try {
       const connection = await listener.accept();
       if (connection === undefined) return;
-      isFailing = false;
+      failure = undefined;
       yield connection;
     } catch (error) {
-      if (!isFailing) failed(error);
-      isFailing = true;
+      const next = isInUse(error) ? "in use" : "other";
+      if (failure === undefined || (next === "in use" && failure !== next)) failed(error);
+      failure = next;
       await pause(acceptAgainMs, signal, clock);
     }
   }

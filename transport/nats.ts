@@ -36,6 +36,10 @@ const backlogMax = 128;
 const connectMs = 10_000;
 /** How long to wait for a box to answer, if the server cannot tell whether one listens. */
 const claimMs = 1000;
+/** How long a subscription may take to reach the other servers of a cluster. */
+const spreadMs = 200;
+/** How often a box tries to lock an address, and the longest pause between two tries. */
+const lockTries = { count: 20, pauseMsMax: 500 };
 /** How long closing waits for the remaining data to be sent. */
 const closeMs = 1000;
 /** The interval of pings to the server. Two unanswered pings mean that the server is lost. */
@@ -68,11 +72,7 @@ export class NatsTransport implements Transport {
   async listen(address: string): Promise<Listener> {
     const exact = address.replace(/:0$/, () => `:${49152 + Math.floor(Math.random() * 16384)}`);
     try {
-      const hub = await this.#connected();
-      // A server cannot reserve a subject: two boxes that start at the same moment could both have it.
-      const subject = this.#prefix + exact;
-      if (await hub.hasListener(subject)) throw new Deno.errors.AddrInUse();
-      return await listenAt(exact, subject, () => this.#connected());
+      return await listenAt(exact, this.#prefix + exact, () => this.#connected());
     } catch (error) {
       throw addressError("listen on", exact, error);
     }
@@ -135,6 +135,7 @@ export class NatsTransport implements Transport {
 /** The connection to the server, with the streams that use it. */
 class Hub {
   readonly client: NatsConnection;
+  readonly url: string;
   // The subject prefix of this connection. It is unique, so nothing meant for an earlier one
   // arrives.
   readonly #inbox = createInbox("ovid");
@@ -143,15 +144,17 @@ class Hub {
   readonly beats = new Map<string, number>();
   #opened = 0;
 
-  private constructor(client: NatsConnection) {
+  private constructor(client: NatsConnection, url: string) {
     this.client = client;
+    this.url = url;
     client.closed().then((error) => {
       const lost = new Error(`lost the NATS server: ${error ? error.message : "closed"}`);
       for (const stream of this.streams.values()) stream.finish(lost);
     });
   }
 
-  static async connect(url: string): Promise<Hub> {
+  /** @param noEcho Whether its own subscriptions get none of its messages. */
+  static async connect(url: string, noEcho = false): Promise<Hub> {
     const { protocol, host, username, password } = new URL(url);
     const client = await connect({
       servers: host,
@@ -164,10 +167,11 @@ class Hub {
       timeout: connectMs,
       pingInterval: pingMs,
       reconnect: false,
+      noEcho,
     }).catch((error) => {
       throw new Error(`cannot reach the NATS server ${host}: ${error.message}`, { cause: error });
     });
-    const hub = new Hub(client);
+    const hub = new Hub(client, url);
     const { payloadBytes } = hub;
     if (payloadBytes < payloadBytesMin) {
       await client.close();
@@ -225,8 +229,10 @@ class Hub {
   /**
    * Whether a box listens at `subject`. If some client subscribes to a wildcard, the server cannot
    * tell, so this waits for the box to answer.
+   *
+   * @param mustAnswer Whether a silent subscriber does not count, since it may be this box's lost connection.
    */
-  async hasListener(subject: string): Promise<boolean> {
+  async hasListener(subject: string, mustAnswer = false): Promise<boolean> {
     const stream = this.open(subject, subject);
     // No box has this subject, so only a wildcard can match it.
     const control = this.open(subject, `${subject}-control`);
@@ -234,7 +240,8 @@ class Hub {
     try {
       // Without a receiver, the server says so before it answers the flush.
       await this.flush();
-      if (stream.isOver || control.isOver) return !stream.isOver;
+      if (this.client.isClosed()) throw new Error("lost the NATS server");
+      if (stream.isOver || (control.isOver && !mustAnswer)) return !stream.isOver;
       const answered = stream.opened.then(() => true, () => false);
       return await Promise.race([answered, pause(claimMs, settled.signal).then(() => false)]);
     } finally {
@@ -262,7 +269,45 @@ class Hub {
   }
 }
 
-/** Resolves when the server knows of the listener, which resubscribes after each reconnect. */
+/**
+ * Calls `act` while no other box does so for this subject. A server cannot reserve a subject, so each box subscribes to
+ * that of a lock, and only then looks for another subscriber. Of two that try at once, at least one finds the other.
+ */
+async function withLock(url: string, subject: string, act: () => Promise<void>): Promise<void> {
+  const lock = `ovid.lock.${subject.replaceAll(".", "_")}`;
+  // On a connection with an echo, the box would find itself.
+  const hub = await Hub.connect(url, true);
+  try {
+    for (let tries = 0; tries < lockTries.count; tries++) {
+      const { stop, ready } = hub.hear(lock, (message) => answerDial(hub, message)?.close());
+      await ready;
+      if (hub.client.info?.cluster !== undefined) await pause(spreadMs);
+      const isFree = !await hub.hasListener(lock);
+      if (hub.client.isClosed()) throw new Error("lost the NATS server");
+      if (isFree) return await act();
+      stop();
+      await pause(Math.random() * lockTries.pauseMsMax);
+    }
+    throw new Deno.errors.AddrInUse();
+  } finally {
+    await hub.client.close();
+  }
+}
+
+/** Opens the stream that a message asks for. A dial that was given up may end after it has reached its subject. */
+function answerDial(hub: Hub, message: Msg): Stream | undefined {
+  const { reply = "", data: [kind] } = message;
+  if (reply === "" || kind !== room) return undefined;
+  const stream = hub.open(reply, reply);
+  stream.take(message);
+  return stream;
+}
+
+/**
+ * Resolves when the server knows of the listener, which resubscribes after each reconnect.
+ *
+ * @throws {Deno.errors.AddrInUse} if another box listens there. So does `accept`, if one has begun to meanwhile.
+ */
 async function listenAt(
   address: string,
   subject: string,
@@ -275,20 +320,23 @@ async function listenAt(
   let isClosed = false;
 
   function offer(hub: Hub, message: Msg): void {
-    const { reply = "", data: [kind] } = message;
-    // A dial that was given up may end after it has reached this subject.
-    if (reply === "" || kind !== room || queue.waiting.length >= backlogMax) return;
-    const stream = hub.open(reply, reply);
-    stream.take(message);
-    queue.offer(stream);
+    const stream = queue.waiting.length < backlogMax ? answerDial(hub, message) : undefined;
+    if (stream !== undefined) queue.offer(stream);
   }
 
-  async function subscribe(): Promise<void> {
+  async function subscribe(isAgain = false): Promise<void> {
     const hub = await connected();
     if (isClosed) return;
-    const { stop, ready } = hub.hear(subject, (message) => offer(hub, message));
-    unsubscribe = stop;
-    await ready;
+    await withLock(hub.url, subject, async () => {
+      if (await hub.hasListener(subject, isAgain)) {
+        const error = new Deno.errors.AddrInUse();
+        throw isAgain ? addressError("listen on", address, error) : error;
+      }
+      if (isClosed) return;
+      const { stop, ready } = hub.hear(subject, (message) => offer(hub, message));
+      unsubscribe = stop;
+      await ready;
+    });
     isSubscribed = true;
     hub.client.closed().then(() => {
       isSubscribed = false;
@@ -301,7 +349,7 @@ async function listenAt(
     address,
     async accept() {
       // Resubscribe in a loop, since the server may be lost again during the attempt.
-      while (!isClosed && !isSubscribed) await Promise.race([subscribe(), closed.promise]);
+      while (!isClosed && !isSubscribed) await Promise.race([subscribe(true), closed.promise]);
       return await queue.accept();
     },
     close() {

@@ -4,6 +4,7 @@
 import { connect as connectSocket, createServer, type Socket } from "node:net";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connect } from "@nats-io/transport-node";
+import { eventually } from "../../eventually.ts";
 import { freePorts } from "../shared/support.ts";
 import { testMesh } from "../../rigs/mesh_contract.ts";
 import { Rig, textMail, withRig } from "../../rigs/mesh_rig.ts";
@@ -38,6 +39,35 @@ if (server !== undefined) {
     await busy.flush();
     (await transport.listen("busy:1")).close();
     await Promise.all([busy.close(), transport.close()]);
+  });
+
+  Deno.test("nats: of boxes that start at the same moment, exactly one gets the address", async () => {
+    const transports = Array.from({ length: 3 }, () => new NatsTransport(server));
+    // Once all are connected, each asks the server before any has its answer.
+    for (const transport of transports) (await transport.listen("127.0.0.1:0")).close();
+    const results = await Promise.allSettled(transports.map((each) => each.listen("same:1")));
+    for (const result of results) if (result.status === "fulfilled") result.value.close();
+    await Promise.all(transports.map((each) => each.close()));
+    const refusal = "Cannot listen on same:1: the address is in use";
+    const outcomes = results.map((each) =>
+      "reason" in each ? each.reason.message.slice(0, refusal.length) : ""
+    );
+    assertEquals(outcomes.sort(), ["", refusal, refusal]);
+  });
+
+  Deno.test("nats: a box that has lost the server does not share an address that was taken meanwhile", async () => {
+    const [first, second] = [new NatsTransport(server), new NatsTransport(server)];
+    const listener = await first.listen("taken:1");
+    const lost = assertRejects(() => listener.accept(), Error, "lost the NATS server");
+    await first.close();
+    await lost;
+    const other = await eventually(
+      "the address is free",
+      () => second.listen("taken:1").catch(() => undefined),
+    );
+    await assertRejects(() => listener.accept(), Error, "the address is in use");
+    for (const each of [listener, other]) each.close();
+    await Promise.all([first.close(), second.close()]);
   });
 
   Deno.test("nats: a wildcard subscriber neither takes an address nor frees one", async () => {
