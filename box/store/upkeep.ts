@@ -25,6 +25,7 @@ import { inTurns } from "../turns.ts";
 import type { StoreFolder } from "./folder.ts";
 import { scrubbedListTables } from "./lists/scrub.ts";
 import type { ScrubCursor } from "./scrub.ts";
+import type { Json } from "../../core/data/data.ts";
 
 /** The delay before the first scrub, and the minimum between two scrubs. */
 const scrubMs = { first: 1000, between: 10_000 };
@@ -106,6 +107,31 @@ export class StoreUpkeep {
 
   stop(): void {
     this.#stop.abort(new Error("the box has ended"));
+  }
+
+  /**
+   * Salvages a store whose list tables could not be built, before any agent has opened it. The new file has those tables,
+   * and its agent makes the lost rows of the index again.
+   *
+   * @throws `error` unless that is damage, and an Error if the store cannot be salvaged.
+   */
+  async salvageAtStart(store: string, error: unknown): Promise<void> {
+    if (!isStoreError(error) || isUnavailable(error)) throw error;
+    const note = (event: string, detail: Json) =>
+      this.#options.note({ agent: undefined, event, detail });
+    note(faultEventOf(error), messageOf(error));
+    this.#folder.open(store).awaitsSalvage = true;
+    await this.#folder.salvage(store, { signal: this.#stop.signal, onProgress() {} }).catch(
+      (why) => {
+        if (isBrokenBelief(why)) throw why;
+        throw new Error(`${messageOf(error)}. It cannot be salvaged: ${messageOf(why)}`, {
+          cause: error,
+        });
+      },
+    );
+    while (this.#folder.isSalvageBlocked(store)) await this.#wait(50);
+    const kept = this.#folder.endSalvage(store);
+    note("store.salvaged", { store, ...kept && { damagedFile: kept } });
   }
 
   /** Builds an agent by calling `read`. If that finds damage, retries after the repair. */

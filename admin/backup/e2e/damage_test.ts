@@ -1,7 +1,7 @@
 // Backups of running boxes whose stores, journals or snapshots are damaged.
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { join } from "@std/path";
+import { basename, dirname, join } from "@std/path";
 import { z } from "zod";
 import { AgentClient } from "../../../client/agent_client.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
@@ -19,6 +19,11 @@ import { restoreGrid, type RestoreGridOptions } from "../../restore/restore.ts";
 import { withGridSecret } from "../../keys/secret.ts";
 import { type RunningBox, startBox } from "../../start/start.ts";
 import { listPoints } from "../list.ts";
+import { ifThere } from "../../../box/if_there.ts";
+import { StoreCopy } from "../../../box/store/copy.ts";
+import { viewStore } from "../../../box/store/folder.ts";
+import { lineOf } from "../../../box/store/row_lines.ts";
+import { rowsIn } from "../../../core/store.ts";
 
 const tabOf = (more = {}) =>
   defineAgent({
@@ -179,6 +184,35 @@ Deno.test("a backup is whole if each replica has another damaged row, and they r
   assertEquals(await tabs.restore(), "");
   await tabs.expectCount(2);
 });
+
+for (const count of [1, 3]) {
+  Deno.test(`a box starts on a store without list tables, as a backup has, though an index row is damaged: ${count} boxes`, async () => {
+    await using tabs = await Tabs.on(count);
+    await tabs.stop();
+    for (let box = 0; box < count; box++) {
+      const path = tabs.fileOf(box, storeFile);
+      const copy = tabs.folder.file(`copy${box}`);
+      Deno.mkdirSync(copy);
+      const view = viewStore(dirname(path), basename(path));
+      using store = new StoreCopy(copy, basename(path));
+      store.write(Array.from(rowsIn(view), lineOf).join(""));
+      store.finish();
+      view.close();
+      for (const suffix of ["-wal", "-shm"]) ifThere(() => Deno.removeSync(path + suffix));
+      Deno.copyFileSync(store.path, path);
+      tabs.damage(box, "indexed", "fields c");
+    }
+    await tabs.start();
+    await tabs.expectCount(2, ["a"]);
+    await using client = new AgentClient({ agent: "tabs", boxes: tabs.loaded.grid.boxes });
+    const listed = await eventually(
+      "the index is whole",
+      () => client.list({ where: { count: 1 } }).catch(() => undefined),
+      30_000,
+    );
+    assertEquals(listed.entities.map(({ key }) => key), keys.slice(1));
+  });
+}
 
 Deno.test("a backup is whole if all replicas have lost SQLite's index of their entities", async () => {
   await using tabs = await Tabs.on(3);
