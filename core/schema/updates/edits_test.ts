@@ -298,3 +298,13 @@ Deno.test("an edit never depends on the result of upgrade", () => {
     assertEquals(finish(replay(definition, { records }, {})).items, listOf(102));
   }
 });
+
+Deno.test("an edit never depends on a value that an upgrade may convert once it is added to the same version", () => {
+  const it = hosted({ items });
+  it.update(() => ({ items: listOf(200) }));
+  it.deploy({ items }, { version: 2 });
+  it.update(({ items }) => ({ items: items.slice(1) }));
+  assertLess(it.update(push(itemOf(200))), 170);
+  it.deploy({ items }, { version: 2, upgrade: ({ items }) => ({ items: items.toReversed() }) });
+  assertEquals(it.read().items, listOf(201).slice(1));
+});

@@ -102,6 +102,8 @@ type OwnParts = { readonly [K in "version" | "apply" | "upgrade"]: AgentDefiniti
 class StateUpdates implements Updates {
   readonly hasRecord: boolean;
   readonly #hasUpgrade: boolean;
+  /** Whether a replay may convert an older state. Later code may add `upgrade` without raising the version. */
+  readonly #mayUpgrade: boolean;
   readonly ownUpgrade: AgentDefinition["upgrade"];
   readonly #schema: StateSchema;
   readonly #own: OwnParts;
@@ -116,7 +118,7 @@ class StateUpdates implements Updates {
   readonly #verdicts = weakField<SchemaDifference | null>();
   /** What edits have made in a state since it was completed. No handler has seen that, so a replay need not copy it again. */
   #drafts: WeakField<Drafts> | undefined;
-  /** If the code has `upgrade`: the fields to which an update of this version has given an object since the load. */
+  /** If `#mayUpgrade`: the fields to which an update of this version has given an object since the load. */
   readonly #rewritten = weakField<Set<string>>();
   /** Undefined if the author has no `apply`. */
   readonly #applyCheck: ApplyCheck | undefined;
@@ -137,6 +139,7 @@ class StateUpdates implements Updates {
     this.ownUpgrade = own.upgrade;
     this.hasRecord = own.apply !== undefined;
     this.#hasUpgrade = own.upgrade !== undefined;
+    this.#mayUpgrade = this.#hasUpgrade || own.version > 1;
   }
 
   complete(state: unknown): unknown {
@@ -226,7 +229,7 @@ class StateUpdates implements Updates {
       if (guard !== undefined) {
         for (const name in changes) {
           const isRecorded = guard.protects(state[name]) && !Object.hasOwn(fields, name) &&
-            (!this.#hasUpgrade || this.#rewritten.get(state)?.has(name));
+            (!this.#mayUpgrade || this.#rewritten.get(state)?.has(name));
           const edit = isRecorded ? findEdit(state[name], changes[name]) : undefined;
           if (edit === undefined) continue;
           setProperty(edits ??= {}, name, edit);
@@ -359,7 +362,8 @@ class StateUpdates implements Updates {
     if (origin !== undefined) this.#converter.close(state, origin);
     if (this.hasRecord && this.#hasUpgrade) this.#marked.add(state);
     const fields = decodeFields(written, state, drafts);
-    if (this.#hasUpgrade) this.#noteRewritten(state, fields);
+    if (isOlder) this.#rewritten.set(state, undefined);
+    else if (this.#mayUpgrade) this.#noteRewritten(state, fields);
     this.#nested.updated(state, fields);
     this.#assign(state, fields);
     return isOlder ? { state: {}, version, isOpen: true } : undefined;
