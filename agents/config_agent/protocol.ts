@@ -110,7 +110,7 @@ export const configAgentProtocol = {
   "ovid.entered": schema<{ id: string; stage: number }>({ id: text, stage: integer }),
   /** From the box: there is a new link to that box, which may have lost its disk meanwhile. */
   "ovid.linked": schema<{ box: string }>({ box: text }),
-  /** From the box: it has run on another disk. `id` tells this loss from an earlier one. */
+  /** From the box: its disk lacks earlier writes. `id` tells this loss from an earlier one. */
   "ovid.lostDisk": schema<{ id: string; boxes: readonly string[] }>({ id: text, boxes: texts }),
   "ovid.done": schema<{ task: string }>({ task: text }),
 };

@@ -30,7 +30,7 @@ export function awaitedBy(state: ConfigAgent, ctx: ConfigAgentContext): string[]
   return boxes.filter((box) => box !== ctx.attrs.box && !hasReported(box));
 }
 
-/** The box has run on another disk than its present one. It says so for each new link, before any mail of that link. */
+/** The box has run on another disk, or on a later copy of this one. It says so for each new link, before any mail of that link. */
 export function onLostDisk(
   state: ConfigAgent,
   { id, boxes }: { readonly id: string; readonly boxes: readonly string[] },

@@ -154,8 +154,9 @@ export class SetBackWatch {
   /** Returns whether this box learns just now that its folder was set back. */
   #hear(peer: BoxId, remembered: Reached): boolean {
     if (this.#evidence !== undefined || !isSetBack(this.#history, remembered)) return false;
-    const { grid, box, definitions } = this.#parts.options();
+    const { grid, box, definitions, stageDriver } = this.#parts.options();
     this.#evidence = remembered;
+    stageDriver?.disks.setBack(crypto.randomUUID());
     this.#parts.log.warn(
       `its data folder was set back: ${peer} remembers later writes. ` +
         'Its replicas rejoin their groups (see "A folder that was set back" in docs/reference/recovery.md)',

@@ -9,6 +9,7 @@ import {
   assertStringIncludes,
 } from "@std/assert";
 import { join } from "@std/path";
+import { cpSync } from "node:fs";
 import { AgentClient } from "ovid/client";
 import {
   applyGrid,
@@ -24,6 +25,7 @@ import { freePorts } from "../../../tests/ports.ts";
 import { Proposer } from "../../../tests/rigs/proposer.ts";
 import { realFiles } from "../../../box/journal/files.ts";
 import { readGridRecord } from "../../../box/journal/grid_record.ts";
+import { readProgress } from "../../../box/journal/progress.ts";
 import { readData } from "../../../box/journal/recovery.ts";
 import { checkData } from "../../../cli/project/check_data.ts";
 import { eventually } from "../../../tests/eventually.ts";
@@ -490,4 +492,29 @@ Deno.test("a box that has lost its disk votes on a change only after it has hear
   );
   await site.stop([a]);
   assertEquals((await applyGrid(old, next)).outcome, "applied");
+});
+
+Deno.test("a box whose folder was set back abstains too", async () => {
+  await using site = new Site();
+  const [a, b, c] = site.boxes;
+  const grid = await site.grid("grid.json", { group: [a, b, c] });
+  const [folder, copy] = [dataFolder(grid.path, b), join(site.folder, "copy")];
+  await site.start(grid, [a, b, c], { isNew: true });
+  await add("group", [b], "one");
+  await site.stop([b]);
+  cpSync(folder, copy, { recursive: true });
+  const startOf = () => readProgress(site.journal(grid, c))?.peers[b]?.name;
+  const first = await eventually("c knows the first start of b", startOf);
+  await site.start(grid, [b]);
+  await eventually("c knows the second start of b", () => startOf() !== first);
+  await add("group", [b], "two");
+  await site.stop([a, b]);
+  Deno.removeSync(folder, { recursive: true });
+  Deno.renameSync(copy, folder);
+  await site.start(grid, [b]);
+  const awaited = async () => (await new Proposer(grid, grid).report(b))?.awaited?.join();
+  await eventually("b waits for a", async () => await awaited() === a);
+  await site.start(grid, [a]);
+  await eventually("b may vote", async () => await awaited() === undefined);
+  assertStringIncludes(site.log(b), "its data folder was set back");
 });
