@@ -1,5 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
+import { defineAgent } from "../definitions/define.ts";
+import { defineWorkflow } from "../workflow/define.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import type { Schema } from "../schema/schema.ts";
 import { checkGrid, type CheckOptions } from "./check.ts";
@@ -226,6 +228,29 @@ Deno.test("checkGrid: warns of a child or a question that no agent is there for"
     'warning: a calls "books", which is neither an agent nor a route, expected one of a, b',
     'warning: b asks "take", which no agent of the grid handles. Add an agent that does',
   ]);
+});
+
+Deno.test("checkGrid: finds nothing wrong with a workflow that has calls", () => {
+  const book = defineAgent({
+    type: "book",
+    keyedBy: "book",
+    protocol: { take: z.object({ book: z.string() }) },
+    requests: { take: null },
+    durable: z.object({}),
+    on: { take() {} },
+  });
+  const loan = defineWorkflow({
+    type: "loan",
+    input: z.string(),
+    output: z.null(),
+    calls: { books: book },
+    *run(flow, key) {
+      yield* flow.ask("books", { type: "take", book: key });
+      return null;
+    },
+  });
+  const grid = { books: { type: "book", box }, loans: { type: "loan", box } };
+  assertEquals(words(grid, { lookUp: (type) => ({ book, loan })[type] }), []);
 });
 
 Deno.test("checkGrid: warns of a second agent that wants the terminal of a box", () => {
