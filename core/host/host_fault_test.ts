@@ -219,7 +219,7 @@ Deno.test("host: an async handler is a fault, and its rejection goes nowhere", (
   const { faults } = host.step(1, [go()]);
   assertEquals(
     String(faults[0]?.error),
-    "TypeError: A handler returned a promise, expected it to finish at once, without async and await",
+    "TypeError: A handler returned a promise, expected it to finish at once. Remove async, and await only in an activity",
   );
   assertEquals(puppetState(host, "b").seen, []);
 });

@@ -132,3 +132,37 @@ Deno.test("rig.answer() and rig.finish() say so if the run got stuck before thei
   assertThrows(() => agent.finish("book", null), RangeError, stuck);
   assertThrows(() => agent.answer("stock.take", { type: "done" }), TypeError, stuck);
 });
+
+Deno.test("rig.answer() names the type that an answer lacks", () => {
+  const protocol = { fine: z.object({ member: z.string() }) };
+  const agent = rig(defineWorkflow({
+    type: "loan",
+    input: z.null(),
+    output: z.null(),
+    calls: { members: { protocol, requests: { fine: null } } },
+    *run(flow) {
+      yield* flow.ask("members", { type: "fine", member: "ann" });
+      return null;
+    },
+  }));
+  const started = agent.request("ann", { type: "start", key: "a", input: null, wait: true });
+  for (const answer of [null, undefined, { ok: true }]) {
+    const wanted = 'expected a message with the type "done"';
+    assertThrows(() => agent.answer("members.fine", answer), TypeError, wanted);
+  }
+  agent.answer("members.fine", { type: "done" });
+  assertObjectMatch(started.answer, { status: "done" });
+});
+
+Deno.test("the error for an async handler of a service names its message", () => {
+  const agent = rig(defineAgent({
+    type: "book",
+    keyedBy: "book",
+    protocol: { take: z.object({ book: z.string() }) },
+    requests: { take: null },
+    durable: z.object({}),
+    on: { take: () => Promise.resolve() },
+  }));
+  const take = () => agent.request("ann", { type: "take", book: "a" });
+  assertThrows(take, Error, "The handler of take returned a promise");
+});

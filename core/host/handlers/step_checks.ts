@@ -17,7 +17,7 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
   const { instance, scope } = step;
   const durable = scope?.entity?.durable;
   // These checks must come now: the request enters the dedup table next, which cannot be undone.
-  if (result !== undefined) refusePromise(result);
+  if (result !== undefined) refusePromise(result, scope?.type);
   if (scope?.isChanged) instance.requireLoadable(durable);
   if (scope?.isChanged && instance.definition.index) {
     const { guard, definition } = instance;
@@ -46,7 +46,7 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
 
 /** Checks the whole step, and marks its scope as verified so that the checks run only once. */
 export function checkStep(step: CheckedStep, effects: EffectRecorder, result: unknown): void {
-  if (result !== undefined) refusePromise(result);
+  if (result !== undefined) refusePromise(result, step.scope?.type);
   const { instance, checks, scope } = step;
   if (!instance.hasEntities) {
     effects.requireLength();
