@@ -66,6 +66,15 @@ Deno.test("BoxLogger.fault() logs a deferred call as a warning, and an interrupt
   assertEquals(logged, ["warn slow", "error agent a starts again from its durable state: slow"]);
 });
 
+Deno.test("BoxLogger.fault() says that an entity's step is undone", () => {
+  const logged: string[] = [];
+  const log = { ...silent, error: (text: string) => void logged.push(text) };
+  const options = { grid: plainGrid({ a: { type: "own", box: "b" } }) };
+  const logger = new BoxLogger(log, options, () => false);
+  logger.fault({ agent: agentId("a"), entity: "ann", error: "oops", then: "rebuild" });
+  assertEquals(logged, ['a step of entity "ann" of agent a is undone: oops']);
+});
+
 const grid = makeGrid({
   a: { type: "./ping.ts", routes: { store: { b: 1 } } },
   b: { type: "kvs_replica" },
