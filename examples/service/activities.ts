@@ -9,4 +9,4 @@ export default {
     console.log(`charging ${JSON.stringify(customer)} for ${amount} units`);
     return Promise.resolve(`receipt-${idempotencyKey}`);
   },
-} satisfies Activities<typeof agent.activities>;
+} satisfies Activities<typeof agent>;
