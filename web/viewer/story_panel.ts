@@ -9,6 +9,9 @@ import { button } from "./view.ts";
 
 const laneColumnsMax = 14;
 
+/** The pixels that the lanes must leave for the time and the text of a line. */
+const textWidthMin = 400;
+
 /** @param current The line to highlight. */
 export function storyPanel(
   story: readonly StoryLine[],
@@ -20,8 +23,11 @@ export function storyPanel(
   const names = lanes.map((lane) => shorten(lane, laneColumnsMax));
   const laneWidth = Math.max(0, ...names.map(widthOf));
   const x = (lane: string): number => (lanes.indexOf(lane) + 0.5) * laneWidth;
+  const width = lanes.length * laneWidth;
+  // The product is huge if the panel has room for the lanes, and otherwise negative, which hides them.
+  const maxWidth = `calc((100cqw - ${width + textWidthMin}px) * 1000)`;
   const drawing = (...shapes: ComponentChild[]): ComponentChild =>
-    h("svg", { "aria-hidden": "true" }, shapes);
+    h("svg", { width, style: { maxWidth }, "aria-hidden": "true" }, shapes);
   const row = (line: StoryLine): ComponentChild => {
     const { atUs, text, key, sender, receivers = [] } = line;
     const isLost = key === undefined && /^\S+ x {2}/.test(text);
@@ -40,7 +46,7 @@ export function storyPanel(
   const heads = lanes.map((lane, index) => h("text", { x: x(lane), y: 14 }, names[index]));
   return h(
     "section",
-    { "aria-label": "Story", style: { "--lanes": `${lanes.length * laneWidth}px` } },
+    { "aria-label": "Story" },
     h("h2", null, drawing(heads), h("span", null, title?.text)),
     h("div", null, h("ol", null, lines.map(row))),
   );
