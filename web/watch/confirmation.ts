@@ -15,8 +15,8 @@ export interface ConfirmationTexts {
   readonly label: string;
   /** The label of a field for JSON, if the action takes a value. */
   readonly valueLabel?: string | undefined;
-  /** Set if the action loses nothing, and another one reverses it. */
-  readonly isHarmless?: boolean;
+  /** Set if another action reverses this one. */
+  readonly isReversible?: boolean;
 }
 
 interface ConfirmationProps extends ConfirmationTexts {
@@ -34,7 +34,7 @@ interface ConfirmationProps extends ConfirmationTexts {
 }
 
 export function Confirmation(
-  { question, consequence, label, valueLabel, isHarmless, isReady = true, run, close, children }:
+  { question, consequence, label, valueLabel, isReversible, isReady = true, run, close, children }:
     ConfirmationProps,
 ): ComponentChild {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -66,7 +66,7 @@ export function Confirmation(
       "aria-labelledby": "question",
     },
     h("h2", { id: "question" }, userText(question, 300), "?"),
-    h("p", null, consequence, !isHarmless && " This cannot be undone."),
+    h("p", null, consequence, !isReversible && " This cannot be undone."),
     children,
     valueLabel !== undefined &&
       h("label", null, valueLabel, h("textarea", { rows: 4, spellcheck: false })),
@@ -76,7 +76,7 @@ export function Confirmation(
       { class: "buttons" },
       button(isBusy ? "Hide" : "Go back", () => dialog.current?.close()),
       button(label, confirm, {
-        class: isHarmless ? "" : "final",
+        class: isReversible ? "" : "final",
         "aria-disabled": isBusy,
         disabled: !isReady,
       }),

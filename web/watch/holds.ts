@@ -17,7 +17,7 @@ function holdAction(agent: string, name: string): ConsoleAction {
       consequence:
         "No attempt starts until you release the activity, also for new work. Running attempts finish, and held work uses up no attempts.",
       label: "Hold it",
-      isHarmless: true,
+      isReversible: true,
     },
     async run() {
       await ask({ type: "hold", agent, name, action: "hold" });

@@ -36,6 +36,7 @@ const confirmations: Readonly<Partial<Record<string, ConfirmationTexts>>> = {
     consequence:
       "It answers nothing until you let it go on, and its agents are down unless another box takes over. That box then runs its activities again.",
     label: "Pause it",
+    isReversible: true,
   },
 };
 

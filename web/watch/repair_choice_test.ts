@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { describeChoice, verdictOf, withVerdict } from "./repair_choice.ts";
+import { describeChoice, verdictOf, withPair, withVerdict } from "./repair_choice.ts";
 
 const steps = [
   { number: 1, name: "run charge" },
@@ -18,4 +18,10 @@ Deno.test("withVerdict() changes one step, even if a name has chosen several", (
   assertEquals(withVerdict(choice, steps, steps[0], undefined), { redo: [2, "sleep"] });
   assertEquals(withVerdict(choice, steps, steps[1], "keep"), { keep: [2], redo: [1, "sleep"] });
   assertEquals(withVerdict({ keep: [3] }, steps, steps[2], undefined), {});
+});
+
+Deno.test("a paired step is kept, and loses its call with another verdict", () => {
+  const choice = withPair({ clock: "present" }, steps[0], 2);
+  assertEquals(verdictOf(choice, steps[0]), "keep");
+  assertEquals(withVerdict(choice, steps, steps[0], "redo"), { redo: [1], clock: "present" });
 });

@@ -67,7 +67,7 @@ function summaryOf(run: EntityView): ComponentChild {
       "div",
       null,
       status === "stuck"
-        ? "Its code gets the cancel once you have fixed it, or repaired the run."
+        ? "The cancel goes on once you have fixed the code, or repaired the run."
         : "Its code may undo its steps, and then the run ends.",
     ),
     status === "running" && waitLines(run),

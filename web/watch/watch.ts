@@ -68,8 +68,8 @@ function completeAddress(health: Health): void {
   const place = parsePlace(location.hash);
   const view = place.view ?? firstViewOf(health);
   const choices = choicesOf(health, place);
-  const needsCare = ({ failing, held, holdsWork }: AgentHealth) =>
-    view === "held" ? held > 0 || holdsWork : failing > 0;
+  const needsCare = ({ failing, unhandled, held, holdsWork }: AgentHealth) =>
+    view === "held" ? held > 0 || holdsWork : failing + unhandled > 0;
   const agent = place.agent ?? (choices.find(needsCare) ?? choices[0])?.agent;
   if (view !== place.view || agent !== place.agent) replacePlace({ ...place, view, agent });
 }

@@ -91,8 +91,15 @@ function stackOf({ thrownAt }: WorkView): ComponentChild {
   );
 }
 
-function nextOf(work: WorkView, { agent, place }: AgentProps): ComponentChild {
-  const { name, status, nextAt, waitsFor, isActivityHeld, isHeldByRestore } = work;
+/** A stuck run is listed as an alarm with an error. */
+const isStuckRun = ({ kind, error }: WorkView, { isWorkflow }: AgentProps): boolean =>
+  isWorkflow && kind === "alarm" && error !== undefined;
+
+function nextOf(work: WorkView, props: AgentProps): ComponentChild {
+  const { agent, place } = props;
+  const { name, status, nextAt, isActivityHeld, isHeldByRestore } = work;
+  const waitsFor = work.waitsFor &&
+    (isStuckRun(work, props) ? "a deploy or a repair" : work.waitsFor);
   if (status === "running") return "running now";
   if (status === "givenUp") return h("span", { class: "warned" }, "given up");
   if (status === "held") {
@@ -113,15 +120,13 @@ function nextOf(work: WorkView, { agent, place }: AgentProps): ComponentChild {
 }
 
 function rowButtons(work: WorkView, props: AgentProps): ComponentChild {
-  const { agent, isWorkflow, place } = props;
-  const { kind, key, error } = work;
-  const isStuckRun = isWorkflow && kind === "alarm" && error !== undefined;
+  const { agent, place } = props;
   return h(
     "div",
     { class: "buttons" },
     actionButtons([work], props),
-    isStuckRun && place.key === undefined &&
-      link({ view: "entities", agent, key }, "Repair or cancel the run"),
+    isStuckRun(work, props) && place.key === undefined &&
+      link({ view: "entities", agent, key: work.key }, "Repair or cancel the run"),
   );
 }
 

@@ -76,7 +76,7 @@ export function confirmationOf(
   return {
     consequence: [consequenceOf(intent, all), ...risks].join(" "),
     label: `${verbOf(intent)} ${list === undefined ? "it" : "them"}`,
-    isHarmless: action === "hold",
+    isReversible: action === "hold",
     ...action === "resolve" && kind !== "alarm" && { valueLabel },
   };
 }

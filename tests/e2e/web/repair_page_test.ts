@@ -266,7 +266,10 @@ test("ovid watch: shows work that has given up and handler errors, also of an ag
     await see(page, "header.fine", "Healthy");
     await page.locator('[data-column="Given up"] a').click();
     await see(page, ".work", "the bank says 503");
-    assertEquals(await page.locator("main button").allTextContents(), ["Dismiss…"]);
+    assertEquals(await page.locator("main button").allTextContents(), [
+      "Hold activity…",
+      "Dismiss…",
+    ]);
     await press(page, "Dismiss…");
     await press(page, "Dismiss it");
     await see(page, "main", "No work of till is failing");
