@@ -24,10 +24,11 @@ export interface ActionIntent {
 export function offerOf({ offer, status, canRetry, isActivityHeld }: WorkView): WorkOffer {
   if (offer !== undefined) return offer;
   if (status === "givenUp") return { actions: canRetry ? ["retry", "cancel"] : ["cancel"] };
+  if (isActivityHeld) return { actions: ["cancel", "resolve"] };
   const isHeld = status === "held";
   return {
     actions: workActions.filter((action) => action !== (isHeld ? "hold" : "release")),
-    ...isHeld && !isActivityHeld && { hasOwnHold: true },
+    ...isHeld && { hasOwnHold: true },
   };
 }
 
