@@ -124,3 +124,16 @@ Deno.test("copyInSlices() refuses a cycle that it cannot keep", () => {
   ring.push(ring);
   assertThrows(() => finish(copyInSlices(ring)), RangeError, "nested deeper");
 });
+
+Deno.test("copyInSlices() keeps a subclass and a getter, as a replay of the records does", () => {
+  class Tally extends Map {}
+  const row = {
+    n: 1,
+    get twice() {
+      return 2 * this.n;
+    },
+  };
+  const copy = finish(copyInSlices({ tally: new Tally([["a", 1]]), row }));
+  copy.row.n = 4;
+  assertEquals([copy.tally instanceof Tally, copy.tally.get("a"), copy.row.twice], [true, 1, 8]);
+});
