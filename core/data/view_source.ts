@@ -7,7 +7,7 @@ export const sourceKey: unique symbol = Symbol("source");
 
 /** The data behind a view. Any other value is returned as it is. */
 export function sourceOf<T>(value: T): T {
-  return isObject(value) ? (value as { [sourceKey]?: T })[sourceKey] ?? value : value;
+  return (value as { [sourceKey]?: T } | null | undefined)?.[sourceKey] ?? value;
 }
 
 /**
