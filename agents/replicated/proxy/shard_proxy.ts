@@ -123,7 +123,10 @@ export function admitMail(
 ): void {
   const mail = { from, message, number: ++proxy.count };
   const { executor, sureUntil, held } = proxy;
-  const isSure = executor !== undefined && ctx.now < sureUntil && held.length === 0;
+  // When a box ends, its clients repeat their requests through the other boxes at once. Passed on
+  // to the closed link, those would be lost again, and wait for a timeout.
+  const isSure = executor !== undefined && ctx.now < sureUntil && held.length === 0 &&
+    !ctx.system.peers.isClosed(executor);
   if (isSure) passToExecutor(proxy, executor, mail, ctx);
   else holdMail(proxy, withTrace(mail, ctx), ctx);
 }
