@@ -323,7 +323,11 @@ export type EntityView = TimelineView & {
   readonly exists: boolean;
   /** Set if it is a stored run of a workflow. */
   readonly isRun?: true;
-  /** With `forConsole`: why no repair can reopen a run that has ended. */
+  /**
+   * With `forConsole`: why no repair can reopen a run that has ended.
+   *
+   * @internal
+   */
   readonly whyFinal?: string;
   /** Maps, Sets and the like are written as in a snapshot. Missing if it is not stored, or `problem` says why. */
   readonly state?: Json;
@@ -410,7 +414,11 @@ export type WorkView = {
   readonly to?: string;
   /** The activity's input, or the question; missing if it is long. */
   readonly input?: Json;
-  /** Set with `forConsole`. */
+  /**
+   * Set with `forConsole`.
+   *
+   * @internal
+   */
   readonly offer?: WorkOffer;
 };
 
