@@ -78,7 +78,7 @@ Deno.test("the entities of replicas are backed up, checked, and restored to othe
   );
   assertStringIncludes(
     await grid.check(3, backup),
-    "Cannot read 1 of 6000 entities of agent tabs/r",
+    "Cannot read 1 of 6000 entities of agent tabs. The first: ",
   );
   tabs.writeAgent("version: 2, upgrade: (old) => ({ ...old, id: Math.random() }),");
   assertStringIncludes(await grid.check(3, backup), "two calls of upgrade() gave different states");
