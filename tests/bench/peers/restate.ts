@@ -68,7 +68,13 @@ export async function startRestate(site: TurnSite, nodeCount = 1): Promise<Resta
   await whenReady(() => fetchText(`http://${admin}/deployments`, deployment));
   const client = loadPackage(site, "@restatedev/restate-sdk-clients")
     .connect({ url: `http://${ingress}` });
-  return { ingress, call: (call) => client.call(call) };
+  const call: Restate["call"] = (request) =>
+    client.call(request).catch((error: { readonly status?: number }) => {
+      // When a partition moves to another node, the ingress may submit a workflow twice, and then reports a conflict.
+      if (error.status !== 409 || request.handler !== "run") throw error;
+      return client.workflowClient({ name: request.service }, request.key).workflowAttach();
+    });
+  return { ingress, call };
 }
 
 function clusterSettings(nodes: readonly string[], at: number): Record<string, string> {
