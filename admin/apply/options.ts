@@ -10,6 +10,11 @@ export interface ApplyGridOptions extends ReachOptions {
   readonly plan?: boolean | undefined;
   /** Deletes the data of agents that the new grid lacks, also of those that have left it earlier. */
   readonly deleteData?: boolean | undefined;
+  /**
+   * Old boxes that are gone for good, so that a box that has lost its disk votes on the change without hearing from them.
+   * Each must be down, and missing from the new grid. If one still runs, two changes may win.
+   */
+  readonly lost?: readonly string[] | undefined;
   /** How long the rehearsal may take, in ms; default 10 s. 0 skips it. */
   readonly rehearseMs?: number | undefined;
   /** Is asked after the rehearsal whether to go on. It is not asked for a change that is under way. Default: go on. */
@@ -28,6 +33,7 @@ export const applyOptions: OptionTable<ApplyGridOptions> = {
   ...reachOptions,
   plan: true,
   deleteData: true,
+  lost: true,
   rehearseMs: true,
   confirm: true,
   onProgress: true,

@@ -33,7 +33,15 @@ import {
   type Stored,
 } from "./protocol.ts";
 import { defineSystemAgent } from "../../core/host/system_agent.ts";
-import { abstains, awaitedBy, latestVoteOf, onLostDisk, onReport, recall } from "./recall.ts";
+import {
+  abstains,
+  awaitedBy,
+  excuse,
+  latestVoteOf,
+  onLostDisk,
+  onReport,
+  recall,
+} from "./recall.ts";
 
 function applyRecord(stored: Stored, { stage, done = [], ...fields }: ConfigAgentRecord): void {
   if (fields.progress !== undefined) {
@@ -101,7 +109,8 @@ export const configAgent: AgentDefinition = defineSystemAgent({
   }),
   start,
   on: {
-    "ovid.inquire"(state, { enrol }, ctx) {
+    "ovid.inquire"(state, { enrol, lost }, ctx) {
+      if (lost !== undefined) excuse(state, lost, ctx);
       if (enrol && state.durable.disk === undefined) {
         const drawn = [ctx.random(), ctx.random()].map((each) => Math.floor(each * 2 ** 32));
         ctx.append({ disk: drawn.map((each) => each.toString(36)).join("-") });

@@ -30,7 +30,7 @@ const changeOf = (id) => ({
 });
 
 /** Runs two changes at once for a minute; faults end after ten seconds. Returns what each box has entered. */
-function race(seed, { forgetsVotes = false, losesDisks = false, isTold = true } = {}) {
+function race(seed, { forgetsVotes = false, losesDisks = false, isTold = true, lost = [] } = {}) {
   const random = seededRandom(BigInt(seed));
   const grid = { file: "", agents: new Map(), boxes, plugins: new Map() };
   const disks = new Map(boxes.map((box) => [box, []]));
@@ -87,6 +87,7 @@ function race(seed, { forgetsVotes = false, losesDisks = false, isTold = true } 
       post("a", "user", { type: "ovid.propose", change: changeOf("x") });
       post("c", "user", { type: "ovid.propose", change: changeOf("y") });
     }
+    if (lost.length > 0 && now % 100 === 0) post("b", "user", { type: "ovid.inquire", lost });
     if (now === 30_000) sent = 0;
     if (now < 10_000 && random() < 0.1) start(boxes[randomInteger(random, 0, 3)]);
     if (losesDisks && now < 3000 && random() < 0.1) start("b", true);
@@ -135,8 +136,41 @@ slow.test("config agents agree on one of two changes, though a voter loses its d
 });
 
 slow.test("canary: a voter that is not told of its lost disk lets both changes begin", () => {
-  const seeds = Array.from({ length: 30 }, (_, seed) => seed + 1);
+  const seeds = Array.from({ length: 200 }, (_, seed) => seed + 1);
   assert(seeds.some((seed) => winnersOf(race(seed, { losesDisks: true, isTold: false })).size > 1));
+});
+
+slow.test("canary: a box that is declared lost while it runs lets both changes begin", () => {
+  const seeds = Array.from({ length: 1000 }, (_, seed) => seed + 1);
+  assert(seeds.some((seed) => winnersOf(race(seed, { losesDisks: true, lost: ["a"] })).size > 1));
+});
+
+Deno.test("a box that abstains excuses only the lost boxes, and takes over the votes of the others", () => {
+  const host = new Host({
+    box: "b",
+    grid: withConfigAgents({ agents: new Map(), boxes }, { box: "b", fingerprint: "old" }),
+    definitions: new Map([[configAgentType, configAgent]]),
+    seed: 1n,
+    isClient: (id) => id === boxItself || id === "user",
+  });
+  host.boot(0);
+  const answer = (from, message) =>
+    host.step(0, [{ kind: "mail", envelope: { from, to: configAgentOn("b"), message } }]).sends
+      .find(({ to }) => to === from)?.message;
+  const awaited = (fields) => answer("user", { type: "ovid.inquire", ...fields }).report.awaited;
+  const prepare = { type: "ovid.prepare", number: 1, ballot: [9, "c"], from: "old" };
+  answer(boxItself, { type: "ovid.lostDisk", id: "loss", boxes: old });
+  assertEquals(awaited({ lost: ["a"] }), ["a", "c"]);
+
+  const vote = { ballot: [3, "a"], change: changeOf("x") };
+  const report = { fingerprint: "old", hasEntered: true, promised: vote.ballot, vote };
+  answer(configAgentOn("c"), { type: "ovid.report", report });
+  assertEquals(awaited({}), ["a"], "an earlier list of lost boxes is not kept");
+  assertEquals(awaited({ lost: ["c", "d"] }), ["a"]);
+  assertEquals(answer(configAgentOn("c"), prepare), undefined);
+
+  assertEquals(awaited({ lost: ["a"] }), undefined);
+  assertEquals(answer(configAgentOn("c"), prepare).vote, vote);
 });
 
 Deno.test("a box that stands by does not go back to an earlier change", () => {

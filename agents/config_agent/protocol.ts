@@ -77,8 +77,11 @@ type Round = { number: number; ballot: ChangeBallot };
 
 export const configAgentProtocol = {
   // From the program that applies a change. Each is answered by a report.
-  /** With `enrol`, the box names its disk. */
-  "ovid.inquire": schema<{ enrol?: boolean }>({ enrol: () => true }),
+  /** With `enrol`, the box names its disk. `lost` has the boxes that an operator says are gone for good: see recall.ts. */
+  "ovid.inquire": schema<{ enrol?: boolean; lost?: readonly string[] }>({
+    enrol: () => true,
+    lost: optional(texts),
+  }),
   /** For a new box: run nothing, and wait for this change. */
   "ovid.standBy": schema<{ change: AgreedChange }>({ change }),
   /** For a box of the running grid: let the boxes agree on this change, or on one that came first. */

@@ -6,6 +6,8 @@
 // So it abstains until it has asked every other box, and then takes over the highest promise and vote that they know of.
 // A majority would not do, since any box may be a proposer that still counts on the lost answer. Taking over a vote is
 // safe, since it is for a proposal that was really made, and no proposer counts it.
+//
+// Only an operator can tell a box that is cut off from one that is gone for good, so only `ovid apply --lost` excuses one.
 
 import { configAgentOn, standingBy } from "../../core/grid/change.ts";
 import { compareBallots } from "./ballot.ts";
@@ -47,11 +49,25 @@ export function onLostDisk(
 
 /** Asks the boxes that have not reported yet, or else ends the abstention. */
 export function recall(state: ConfigAgent, ctx: ConfigAgentContext): void {
+  if (!abstains(state)) return;
+  const awaited = awaitedBy(state, ctx);
+  if (awaited.length === 0) return endAbstention(state, ctx);
+  for (const box of awaited) ctx.sendTo(configAgentOn(box), { type: "ovid.inquire" });
+  ctx.setTimer("recall", askAgainMs);
+}
+
+/**
+ * Ends the abstention if only `lost` boxes are still awaited. Otherwise the list is not kept, so that a command that
+ * fails excuses no box.
+ */
+export function excuse(state: ConfigAgent, lost: readonly string[], ctx: ConfigAgentContext): void {
+  if (awaitedBy(state, ctx).every((box) => lost.includes(box))) endAbstention(state, ctx);
+}
+
+/** Takes over the highest promise and vote that the other boxes have reported. */
+function endAbstention(state: ConfigAgent, ctx: ConfigAgentContext): void {
   const { lostDisk, promised, vote } = state.durable;
   if (lostDisk?.isRecalled !== false) return;
-  const awaited = awaitedBy(state, ctx);
-  for (const box of awaited) ctx.sendTo(configAgentOn(box), { type: "ovid.inquire" });
-  if (awaited.length > 0) return ctx.setTimer("recall", askAgainMs);
   const known = [{ promised, vote }, ...state.recalled.values()];
   const ballot = known.flatMap((each) => each.promised ? [each.promised] : []).sort(compareBallots)
     .at(-1);

@@ -37,6 +37,8 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     "--yes": "Do not ask; required without a terminal",
     "--delete-data":
       "Delete the data of agents that GRID lacks, also of those that have left it earlier",
+    "--lost BOX,...":
+      "Declare these boxes gone for good, so that no box waits for them after losing its disk",
     "--json": "Print the outcome and the plan as one JSON object; progress goes to standard error",
     "--rehearse MS": "Time limit for the rehearsal, in ms; default 10000, and 0 for no rehearsal",
     "--timeout MS":
@@ -89,6 +91,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
         ...from ? readReach(call, { ...from.grid, boxes }) : readOpenReach(call, to.grid),
         plan: call.has("plan"),
         deleteData: call.has("delete-data"),
+        lost: call.value("lost")?.split(","),
         rehearseMs: call.integer("rehearse", 0, 86_400_000),
         timeoutMs: call.integer("timeout", 1, 86_400_000),
         confirm: () => call.has("yes") || ask(),

@@ -17,6 +17,7 @@ export type OptionName =
   | "isNew"
   | "keepMs"
   | "lab"
+  | "lost"
   | "may"
   | "model"
   | "pluginFolders"

@@ -480,11 +480,12 @@ Deno.test("a box that has lost its disk votes on a change only after it has hear
   await site.stop([a, b]);
   Deno.removeSync(dataFolder(old.path, b), { recursive: true });
   await site.start(old, [b], { useSecret: true });
-  await assertRejects(
+  const { message } = await assertRejects(
     () => applyGrid(old, next),
     Error,
     `it needs ${a}, which may know of a vote that ${b} lost with a disk`,
   );
+  assertStringIncludes(message, `gone for good, remove ${a} from ${next.path}, and add`);
   await site.start(old, [a], { useSecret: true });
   await eventually(
     "b may vote",
@@ -492,6 +493,38 @@ Deno.test("a box that has lost its disk votes on a change only after it has hear
   );
   await site.stop([a]);
   assertEquals((await applyGrid(old, next)).outcome, "applied");
+});
+
+Deno.test("a box that is gone for good is replaced, though another has lost its disk, only with `lost`", async () => {
+  await using site = new Site();
+  const [a, b, c, d] = site.boxes;
+  const old = await site.grid("old.json", { first: c, second: b, idle: a });
+  const next = await site.grid("next.json", { first: c, second: b, fresh: d });
+  const apply = (options) =>
+    applyGrid(old, next, { deleteData: true, timeoutMs: 60_000, ...options });
+  const refuses = (options, text) => assertRejects(() => apply(options), Error, text);
+  await site.start(old, [a, b, c], { isNew: true, useSecret: true });
+  await add("first", [c], "red");
+  const remembers = () => readGridRecord(site.journal(old, c))?.disks?.[b] !== undefined;
+  await eventually("c knows the disk of b", remembers);
+  await refuses({ lost: [a] }, `box ${a} is up, but \`lost\` says that it is gone for good`);
+
+  await site.stop([a, b]);
+  Deno.removeSync(dataFolder(old.path, b), { recursive: true });
+  await site.start(old, [b], { useSecret: true });
+  await site.start(next, [d], { join: true, useSecret: true });
+  await refuses(
+    { lost: [a, c] },
+    `Cannot use "${c}" for \`lost\`: the new grid still has that box`,
+  );
+  await refuses({ lost: ["127.0.0.1:1"] }, `for \`lost\`, expected ${a}`);
+  await refuses({ lost: a }, "expected an array of boxes");
+  await refuses({ lost: [a], confirm: () => false }, "not confirmed");
+  await refuses({}, `If it is gone for good, add \`lost: ${a}\`. Nothing was changed`);
+
+  assertEquals((await apply({ lost: [a] })).outcome, "applied");
+  assertEquals(await add("first", [c], "blue"), ["red", "blue"]);
+  assertEquals((await applyGrid(next, { lost: [a] })).outcome, "unchanged");
 });
 
 Deno.test("a box whose folder was set back abstains too", async () => {
