@@ -99,6 +99,8 @@ export interface AgentHealth {
   readonly givenUp: number;
   /** How many of those that have given up have reached no handler. */
   readonly unhandled: number;
+  /** Set if `unhandled` is a lower bound, since a shard has stopped counting. */
+  readonly isUnhandledCapped?: true;
   readonly hasActivities: boolean;
   /** How many entities `upgrade` has failed for. */
   readonly outdated: number;

@@ -6,8 +6,9 @@
 import { type ComponentChild, h, render } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { useActions } from "./action_panel.ts";
+import { amountOf } from "./amounts.ts";
 import { type Polled, useAnswer } from "./ask.ts";
-import { answered, formatNumber, link, quiet, replacePlace } from "./elements.ts";
+import { answered, link, quiet, replacePlace } from "./elements.ts";
 import { Entities } from "./entities.ts";
 import { Entity } from "./entity.ts";
 import { Messages } from "./messages.ts";
@@ -83,13 +84,6 @@ function choicesOf({ agents }: Health, { view, agent }: PageLocation): AgentHeal
   );
 }
 
-/** How many items an agent has in the current view. */
-function amountOf(health: AgentHealth, { view, handled }: PageLocation): string {
-  const { entities = 0, failing, givenUp, unhandled, held, holdsWork } = health;
-  if (view === "held") return holdsWork ? "all" : formatNumber(held);
-  return formatNumber(view === "failing" ? failing + (handled ? givenUp : unhandled) : entities);
-}
-
 function agentView(
   health: Polled<Health>,
   props: Omit<AgentProps, "agent" | "isWorkflow">,
@@ -103,7 +97,7 @@ function agentView(
       return quiet(`No agent${which} has ${view === "entities" ? view : `${view} work`}.`);
     });
   }
-  const { runs, givenUp = 0, unhandled = 0 } =
+  const { runs, givenUp = 0, unhandled = 0, held = 0 } =
     health.answer?.agents.find((each) => each.agent === agent) ?? {};
   const isWorkflow = runs !== undefined;
   const own = { ...props, agent, isWorkflow, key: JSON.stringify([view, agent, key]) };
@@ -123,7 +117,7 @@ function agentView(
       health.answer && choicesOf(health.answer, props.place).map(choice),
     ),
     view === "failing" || view === "held"
-      ? h(WorkList, { ...own, list: view, hasHandled: givenUp > unhandled })
+      ? h(WorkList, { ...own, list: view, held, hasHandled: givenUp > unhandled })
       : h(Entities, own),
   ];
 }

@@ -20,15 +20,34 @@ export interface ActionIntent {
   readonly list?: WorkListName | undefined;
 }
 
+/** On a box of 0.6.0, only this prefix of its error marks an activity that has succeeded with an unusable result. */
+const successPrefix = "it has succeeded, but ";
+
 /** A box of 0.6.0 makes no offer. It refuses an action that does not apply, and says why. */
-export function offerOf({ offer, status, canRetry, isActivityHeld }: WorkView): WorkOffer {
+export function offerOf(work: WorkView): WorkOffer {
+  const { offer, kind, status, error, canRetry, isActivityHeld } = work;
   if (offer !== undefined) return offer;
+  if (kind === "request") return { actions: ["cancel", "resolve"] };
   if (status === "givenUp") return { actions: canRetry ? ["retry", "cancel"] : ["cancel"] };
-  if (isActivityHeld) return { actions: ["cancel", "resolve"] };
   const isHeld = status === "held";
+  const wouldRepeat = kind === "activity" && (isHeld || status === "ending") &&
+    error?.startsWith(successPrefix) === true;
+  const outcome: Omit<WorkOffer, "actions"> = {
+    ...(wouldRepeat || status === "ending") && { hasOutcome: true },
+    ...wouldRepeat && { wouldRepeat: true },
+  };
+  if (isActivityHeld) return { actions: ["cancel", "resolve"], ...outcome };
+  const hasEffect: Record<WorkAction, boolean> = {
+    retry: kind !== "alarm" || error !== undefined,
+    hold: !isHeld,
+    release: isHeld,
+    cancel: true,
+    resolve: true,
+  };
   return {
-    actions: workActions.filter((action) => action !== (isHeld ? "hold" : "release")),
+    actions: workActions.filter((action) => hasEffect[action]),
     ...isHeld && { hasOwnHold: true },
+    ...outcome,
   };
 }
 
