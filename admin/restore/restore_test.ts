@@ -1,4 +1,4 @@
-import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { OfflineGroup } from "../../agents/group/offline.ts";
 import { exists, namesIn } from "../../box/if_there.ts";
@@ -79,7 +79,9 @@ linuxTest("a restore gives way to a box that starts meanwhile", async () => {
   using disk = new WatchedDisk();
   const loaded = await backedUp(disk);
   disk.onStep = () => Deno.mkdirSync(dataFolder(loaded.path, boxes[2]), { recursive: true });
-  await assertRejects(() => restoreGrid(loaded, disk.file("backup")), Error, "it has data in");
+  const restore = () => restoreGrid(loaded, disk.file("backup"));
+  const { message } = await assertRejects(restore, Error, "it has data in");
+  assertMatch(message, /: mv \S+\.ovid\/\w+ "\$\(mktemp -d \S+\.ovid\/before\.XXXX\)"$/);
   assertEquals(exists(dataFolder(loaded.path, boxes[0])), false);
 });
 
