@@ -5,11 +5,14 @@ import { ClientLink, type ClientLinkOptions, type DownKind } from "../client/lin
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import type { Hello } from "../transport/mesh/early_listener.ts";
-import { systemClock } from "../transport/clock.ts";
+import { type Clock, systemClock } from "../transport/clock.ts";
+
+/** How often in a row a box is dialled again after it has closed the connection for a late hello. */
+const lateHellosMax = 2;
 
 export interface OperatorLinkOptions
   extends
-    Pick<ClientLinkOptions, "transport" | "address" | "boxes" | "hello" | "silenceMs">,
+    Pick<ClientLinkOptions, "transport" | "address" | "boxes" | "hello" | "silenceMs" | "clock">,
     Partial<Pick<ClientLinkOptions, "up" | "down">> {
   /** Gets every message, also those that answer a call. */
   readonly receive?: (message: AnyMessage) => void;
@@ -33,16 +36,19 @@ type Reader<T> = (message: AnyMessage) => T | undefined;
 export class OperatorLink implements AsyncDisposable {
   readonly #client: AgentId;
   readonly #link: ClientLink;
+  readonly #clock: Clock;
   /** Each is called after every event of the link, with the message if it is one. */
   readonly #waiters = new Set<(message?: AnyMessage) => void>();
   #hello: Hello | undefined;
   #failure: LinkError | undefined;
+  #lateHellos = 0;
   /** Why it is not up; undefined while it is. */
   #problem: string | undefined = "it does not answer";
 
   /** @param purpose What the name of the client begins with, for the box's log. */
   constructor(purpose: string, options: OperatorLinkOptions) {
     this.#client = agentId(`${purpose}-${crypto.randomUUID()}`);
+    this.#clock = options.clock ?? systemClock;
     this.#link = new ClientLink({
       ...options,
       hello: { ...options.hello, command: true },
@@ -54,13 +60,16 @@ export class OperatorLink implements AsyncDisposable {
       },
       up: (name, hello) => {
         this.#hello = hello;
+        this.#lateHellos = 0;
         this.#problem = undefined;
         if (options.recovers) this.#failure = undefined;
         options.up?.(name, hello);
         this.#waiters.forEach((wake) => wake());
       },
-      down: (reason, kind) => {
+      down: (reason, kind, mayBeLate) => {
         this.#problem = reason;
+        // A starved command must not blame the box. No call was sent yet, so none is lost.
+        if (mayBeLate && this.#lateHellos++ < lateHellosMax) return;
         options.down?.(reason, kind);
         if (options.recovers) this.#failure = undefined;
         if (!options.outlasts?.includes(kind)) this.fail(reason, kind);
@@ -112,7 +121,7 @@ export class OperatorLink implements AsyncDisposable {
       if (value !== undefined) resolve(value);
     };
     const late = () => new LinkError("timeout", this.#problem ?? `it has not answered in ${ms} ms`);
-    const timer = systemClock.startTimer(ms, () => reject(late()));
+    const timer = this.#clock.startTimer(ms, () => reject(late()));
     this.#waiters.add(wake);
     wake();
     return promise.finally(() => {

@@ -51,6 +51,9 @@ const doublingsMax = 2;
  */
 const refusedMs = 5000;
 
+/** How long a box waits for the hello of a new connection before it closes that. */
+const helloMsMax = 1000;
+
 /** How long an unused connection stays open, so that the box closes its end first. */
 const unusedMs = 2000;
 
@@ -84,8 +87,11 @@ export interface ClientLinkOptions {
   readonly receive: (envelope: Envelope) => void;
   /** Called when the link is up, with the box's name and its hello. */
   readonly up: (box: Json | undefined, hello: { readonly [key: string]: Json | undefined }) => void;
-  /** Called when the link goes down, or a dial fails. */
-  readonly down: (reason: string, kind: DownKind) => void;
+  /**
+   * Called when the link goes down, or a dial fails. With `mayBeLate`, the box may have closed the connection only because
+   * this process was too slow with its hello.
+   */
+  readonly down: (reason: string, kind: DownKind, mayBeLate?: boolean) => void;
 }
 
 /** The reason why a link is down, with its address in it once. */
@@ -112,6 +118,8 @@ export class ClientLink {
   #answersPings = false;
   #wasGreeted = false;
   #missedGreetings = 0;
+  /** When the latest dial began. */
+  #dialledAt = 0;
   /** How many times `pingMs` has passed since the last mail. */
   #quietTicks = 0;
 
@@ -122,12 +130,14 @@ export class ClientLink {
     // A box may be known by another name of this machine.
     const ports = Array.from(boxes, (box) => box.slice(box.lastIndexOf(":")));
     this.#running = keepDialling({
-      dial: (signal) =>
-        dialFromFreePort(transport, address, signal, {
+      dial: (signal) => {
+        this.#dialledAt = clock.now();
+        return dialFromFreePort(transport, address, signal, {
           isTaken: (local) => ports.some((port) => local.endsWith(port)),
           release: (connection) =>
             void pause(unusedMs, this.#end.signal, clock).then(() => connection.close()),
-        }),
+        });
+      },
       use: (connection) => this.#use(connection),
       failed: (error) => down(messageOf(error), isRefused(error) ? "absent" : "unreachable"),
       random,
@@ -194,6 +204,7 @@ export class ClientLink {
     this.#quietTicks = 0;
     let mayIdle = false;
     let wasRefused = false;
+    let wasSilent = false;
     let unanswered = 0;
     let timer: ClockTimer | undefined;
     const pings = Math.ceil((this.#options.silenceMs ?? pingsMax * pingMs) / pingMs);
@@ -203,6 +214,7 @@ export class ClientLink {
       if (link.isPeerBusy) unanswered = 0;
       if (unanswered++ >= most && (this.#answersPings || !this.#wasGreeted)) {
         if (!this.#wasGreeted) this.#missedGreetings++;
+        wasSilent = true;
         return link.close(`it has been silent for ${most * pingMs} ms`);
       }
       if (!mayIdle || link.isTransferring) this.#quietTicks = 0;
@@ -211,7 +223,7 @@ export class ClientLink {
       else if (idleTicks % Math.floor(idleRepeatMs / pingMs) === 0) link.send(idleLine);
       timer = clock.startTimer(pingMs, watch);
     };
-    const link = new Link(connection, limits, {
+    const link: Link = new Link(connection, limits, {
       lines: (lines) => {
         unanswered = 0;
         for (const line of lines) {
@@ -240,7 +252,11 @@ export class ClientLink {
           }
         }
       },
-      closed: (reason) => down(reason, wasRefused ? "refused" : "lost"),
+      closed: (reason) => {
+        const mayBeLate = link.bytesIn === 0 && !wasSilent && !this.#end.signal.aborted &&
+          clock.now() - this.#dialledAt >= helloMsMax;
+        down(reason, wasRefused ? "refused" : "lost", mayBeLate);
+      },
     }, clock);
     this.#link = link;
     const greeting = { ...hello, ovid: wireVersion, client, lineBytes: lineBytesMax };
