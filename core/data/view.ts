@@ -39,19 +39,14 @@ function refuse(object: object, key?: PropertyKey): never {
 
 const views = weakField<object>();
 
-/** A proxy of a frozen object could not wrap its parts, so these are proxies of copies. */
+/** The views of objects that were not extensible when they were first read, and so may refuse a weak field. */
 // deno-lint-ignore ovid/pure -- A view belongs to its object, and ends with it.
 const frozenViews = new WeakMap<object, object>();
-
-/** The frozen object of each such copy. */
-const frozenSources = weakField<object>();
-
-const sourceOfTarget = (target: object): object => frozenSources.get(target) ?? target;
 
 /** The view of a value. A primitive, a Date, bytes and what is not plain data are returned as they are. */
 export function viewOf<T>(value: T): T {
   if (!isObject(value)) return value;
-  return ((Object.isExtensible(value) && views.get(value)) || findView(value)) as T;
+  return (views.get(value) ?? findView(value)) as T;
 }
 
 /** Calls `act` while `state.durable` is a view, which `structuredClone` accepts. */
@@ -71,19 +66,10 @@ export function showView(state: { readonly durable?: unknown }): void {
 
 function findView(object: object): object {
   if (sourceOf(object) !== object) return object;
-  if (Array.isArray(object) || isPlainObject(object)) {
-    const traps = Array.isArray(object) ? arrayTraps : objectTraps;
-    if (!Object.isFrozen(object)) {
-      return views.get(object) ?? keep(object, new Proxy(object, traps));
-    }
-    return frozenViews.getOrInsertComputed(object, () => {
-      const copy = Array.isArray(object) ? [...object] : { ...object };
-      frozenSources.set(copy, object);
-      return new Proxy(copy, traps);
-    });
-  }
-  if (object instanceof Map || object instanceof Set) {
-    return views.get(object) ?? keep(object, new Proxy(object, collectionTraps));
+  if (Array.isArray(object) || isPlainObject(object) || isCollection(object)) {
+    return Object.isExtensible(object)
+      ? keep(object, newView(object))
+      : frozenViews.getOrInsertComputed(object, newView);
   }
   if (object instanceof Date && Object.isExtensible(object)) {
     return keep(object, Object.defineProperties(object, dateSetters));
@@ -111,23 +97,132 @@ const dateSetters: PropertyDescriptorMap = Object.fromEntries(
 
 type Parts = Record<PropertyKey, unknown>;
 
-/** A write that would change nothing is allowed, as in a small state, which is compared. */
-const objectTraps: ProxyHandler<object> = {
-  get: (target, key) => key === sourceKey ? sourceOfTarget(target) : viewOf((target as Parts)[key]),
-  getOwnPropertyDescriptor(target, key) {
-    const property = Reflect.getOwnPropertyDescriptor(target, key);
-    if (isObject(property?.value)) property.value = viewOf(property.value);
-    return property;
+type Collection = Map<unknown, unknown> & Set<unknown>;
+
+const isCollection = (object: object): boolean => object instanceof Map || object instanceof Set;
+
+/** The prototype of targets. `console.log` bypasses the traps of a proxy, and would show its empty target. */
+const printing: object = {
+  [Symbol.for("nodejs.util.inspect.custom")](): object {
+    return sourceOf(this);
   },
-  set: (target, key, value) =>
-    (Object.hasOwn(target, key) && Object.is((target as Parts)[key], sourceOf(value))) ||
-    refuse(sourceOfTarget(target), key),
-  deleteProperty: (target, key) =>
-    !Object.hasOwn(target, key) || refuse(sourceOfTarget(target), key),
-  defineProperty: (target, key) => refuse(sourceOfTarget(target), key),
-  setPrototypeOf: (target) => refuse(sourceOfTarget(target)),
-  preventExtensions: (target) => refuse(sourceOfTarget(target)),
 };
+
+function newView(source: object): object {
+  const target: object = Array.isArray(source)
+    ? Object.setPrototypeOf([], printing)
+    : Object.create(printing);
+  return new Proxy(target, new ViewTraps(source));
+}
+
+/**
+ * The traps of one view. A proxy must give the properties of a frozen target as they are, so the data cannot be the
+ * target: their parts would be unprotected. The target is empty instead, and gets views of the parts when the data are
+ * frozen.
+ *
+ * A view allows what the comparison of a small state allows: a write that changes nothing, and freezing.
+ */
+class ViewTraps implements ProxyHandler<object> {
+  readonly #source: Parts;
+
+  constructor(source: object) {
+    this.#source = source as Parts;
+  }
+
+  get(_target: object, key: PropertyKey): unknown {
+    const source = this.#source;
+    if (key === sourceKey) return source;
+    const part = source[key];
+    return typeof part === "function" ? methodOf(source, key, part as Method) : viewOf(part);
+  }
+
+  /** Also updates the target's property, wherever the engine demands that the two agree. */
+  getOwnPropertyDescriptor(target: object, key: PropertyKey): PropertyDescriptor | undefined {
+    const property = Reflect.getOwnPropertyDescriptor(this.#source, key);
+    if (property === undefined) return void Reflect.deleteProperty(target, key);
+    if (isObject(property.value)) property.value = viewOf(property.value);
+    if (property.configurable) return property;
+    // A writable length may differ, and setting it would allocate the items.
+    const isOpenLength = key === "length" && property.writable && Array.isArray(target);
+    if (!isOpenLength) Object.defineProperty(target, key, property);
+    return property;
+  }
+
+  has(target: object, key: PropertyKey): boolean {
+    return key in this.#source || this.#hasOwn(target, key);
+  }
+
+  ownKeys(target: object): (string | symbol)[] {
+    // Data that are not extensible can still lose a property.
+    if (!Object.isExtensible(target)) {
+      for (const key of Reflect.ownKeys(target)) {
+        if (!Object.hasOwn(this.#source, key)) Reflect.deleteProperty(target, key);
+      }
+    }
+    return Reflect.ownKeys(this.#source);
+  }
+
+  getPrototypeOf(): object | null {
+    return Object.getPrototypeOf(this.#source);
+  }
+
+  isExtensible(target: object): boolean {
+    return Object.isExtensible(this.#source) || !this.preventExtensions(target);
+  }
+
+  preventExtensions(target: object): boolean {
+    if (!Object.isExtensible(target)) return true;
+    const source = Object.preventExtensions(this.#source);
+    for (const key of Reflect.ownKeys(source)) {
+      const property = this.getOwnPropertyDescriptor(target, key);
+      if (property?.configurable) Object.defineProperty(target, key, property);
+    }
+    Object.setPrototypeOf(target, Object.getPrototypeOf(source));
+    return Reflect.preventExtensions(target);
+  }
+
+  defineProperty(target: object, key: PropertyKey, property: PropertyDescriptor): boolean {
+    const source = this.#source;
+    const onlyLocks = Object.hasOwn(source, key) &&
+      Object.keys(property).every((name) => name === "configurable" || name === "writable");
+    if (!onlyLocks && !locksCollection(source, key, property.value)) refuse(source, key);
+    return Reflect.defineProperty(source, key, property) && this.#hasOwn(target, key);
+  }
+
+  set(_target: object, key: PropertyKey, value: unknown): boolean {
+    const source = this.#source;
+    if (locksCollection(source, key, value)) return Reflect.set(source, key, value);
+    return (Object.hasOwn(source, key) && Object.is(source[key], sourceOf(value))) ||
+      refuse(source, key);
+  }
+
+  deleteProperty(target: object, key: PropertyKey): boolean {
+    return !this.#hasOwn(target, key) || refuse(this.#source, key);
+  }
+
+  setPrototypeOf(): boolean {
+    return refuse(this.#source);
+  }
+
+  /** Like `Object.hasOwn` of the data, and updates the target's property. */
+  #hasOwn(target: object, key: PropertyKey): boolean {
+    return this.getOwnPropertyDescriptor(target, key) !== undefined;
+  }
+}
+
+/** Immer freezes a Map or a Set by giving it methods of its own, which throw. */
+export const locksCollection = (object: object, key: PropertyKey, value: unknown): boolean =>
+  typeof value === "function" && isCollection(object) &&
+  (key === "set" || key === "add" || key === "delete" || key === "clear");
+
+/** What a view has in place of a method of its data. */
+function methodOf(source: object, key: PropertyKey, method: Method): Method {
+  if (key === "constructor" || Object.hasOwn(source, key)) return method;
+  if (Array.isArray(source)) return arrayMethods[key] ?? method;
+  if (!isCollection(source)) return method;
+  const isSetOperation = source instanceof Set && Object.hasOwn(Set.prototype, key);
+  return collectionMethods[key] ?? (isSetOperation ? onViewsOf(source, method) : method);
+}
 
 type Method = (this: object, ...args: unknown[]) => unknown;
 
@@ -137,8 +232,18 @@ const callOn = (view: object, name: PropertyKey, ...args: unknown[]): unknown =>
 
 const viewsOf = (list: unknown): unknown[] => (list as unknown[]).map((item) => viewOf(item));
 
-const eachView = (items: unknown, show: (item: unknown) => unknown): Iterable<unknown> =>
-  ((items as Iterable<unknown>)[Symbol.iterator]() as IteratorObject<unknown>).map(show);
+const iteratorPrototype: object = Object.getPrototypeOf(Object.getPrototypeOf([].values()));
+
+/** Like a built-in iterator, and unlike a generator, the result has no `return`, so a `break` does not end it. */
+function eachView(items: unknown, show: (item: unknown) => unknown): IterableIterator<unknown> {
+  const inner = (items as Iterable<unknown>)[Symbol.iterator]();
+  const outer: IterableIterator<unknown> = Object.create(iteratorPrototype);
+  outer.next = () => {
+    const step = inner.next();
+    return step.done ? step : { value: show(step.value), done: false };
+  };
+  return outer;
+}
 
 /** A method that calls a function for each item. */
 const visiting = (name: string, show = (result: unknown) => result): Method =>
@@ -176,17 +281,6 @@ const arrayMethods = methodsOf({
   [Symbol.iterator]: iterating("values", viewOf),
 });
 
-const arrayTraps: ProxyHandler<object> = {
-  ...objectTraps,
-  get(target, key) {
-    if (key === sourceKey) return sourceOfTarget(target);
-    const part = (target as Parts)[key];
-    return typeof part === "function" ? arrayMethods[key] ?? part : viewOf(part);
-  },
-};
-
-type Collection = Map<unknown, unknown> & Set<unknown>;
-
 /** A method that changes a Map or a Set, unless `isNeedless` says that this call would not. */
 const changing = (
   name: string,
@@ -217,17 +311,6 @@ const collectionMethods = methodsOf({
   getOrInsert: changing("getOrInsert", (map, key) => map.has(key)),
   getOrInsertComputed: changing("getOrInsertComputed", (map, key) => map.has(key)),
 });
-
-const collectionTraps: ProxyHandler<object> = {
-  ...objectTraps,
-  get(target, key) {
-    if (key === sourceKey) return target;
-    const part = (target as Parts)[key];
-    if (typeof part !== "function" || key === "constructor") return viewOf(part);
-    const isSetOperation = target instanceof Set && Object.hasOwn(Set.prototype, key);
-    return collectionMethods[key] ?? (isSetOperation ? onViewsOf(target, part as Method) : part);
-  },
-};
 
 /** Runs a method such as `union` on a Set of views, so that its result has no unprotected item. */
 const onViewsOf = (set: Set<unknown>, method: Method): Method => (...args) =>

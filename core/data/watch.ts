@@ -173,7 +173,17 @@ function isAt(parts: readonly unknown[], slots: readonly unknown[], start: numbe
   return true;
 }
 
+/** Deno and Node have this class, and a browser does not. */
+// deno-lint-ignore ovid/pure -- Only Buffer.compare is used, which is deterministic.
+const globals = globalThis as { Buffer?: { compare(one: Uint8Array, other: Uint8Array): number } };
+
+/** For fewer bytes, a loop is faster than a call of native code. */
+const nativeBytesMin = 128;
+
 function hasBytes(bytes: Uint8Array, before: Uint8Array): boolean {
+  if (before.length >= nativeBytesMin && globals.Buffer !== undefined) {
+    return globals.Buffer.compare(bytes, before) === 0;
+  }
   for (let at = 0; at < before.length; at++) if (bytes[at] !== before[at]) return false;
   return bytes.length === before.length;
 }

@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertMatch, assertStrictEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { encodeData } from "../../core/data/data.ts";
+import { viewOf } from "../../core/data/view.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineInvariant, type Invariant, InvariantWatch, type View } from "./invariant.ts";
 import { ReadOnly } from "./read_only.ts";
@@ -225,6 +226,7 @@ Deno.test("ReadOnly.show() gives the same part as the same object, at every dept
   const readOnly = new ReadOnly();
   assertStrictEquals(readOnly.show(data).list, readOnly.show(data).list);
   assertStrictEquals(readOnly.show(data).map.get("a"), readOnly.show(data.map).get("a"));
+  assertStrictEquals(readOnly.show({ kept: viewOf(data.list) }).kept, readOnly.show(data).list);
 });
 
 Deno.test("ReadOnly.show() shows what is frozen, as parts of attrs are", () => {

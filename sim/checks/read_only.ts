@@ -4,7 +4,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { isObject } from "../../core/data/record.ts";
 import { ViewError } from "./code_errors.ts";
-import { withCloning, withoutViews } from "../../core/data/view_source.ts";
+import { sourceOf, withCloning, withoutViews } from "../../core/data/view_source.ts";
 
 /** The read-only methods of Maps and Sets, which return parts of them. */
 const readers: ReadonlySet<PropertyKey> = new Set([
@@ -50,7 +50,9 @@ export class ReadOnly {
    * A view of `data`: any change throws a TypeError. The same part always gives the same object.
    */
   show<T>(data: T): DeepReadonly<T>;
-  show(data: unknown): unknown {
+  show(part: unknown): unknown {
+    // A volatile state holds the handlers' views of the parts of the durable state.
+    const data = sourceOf(part);
     if (!isObject(data)) return data;
     return this.#shown.getOrInsertComputed(data, () => {
       const view = new Proxy(unfrozen(data), this.#traps);

@@ -6,6 +6,7 @@ import { Buffer } from "node:buffer";
 import { defineAgent } from "ovid";
 import * as v from "valibot";
 import { z } from "zod";
+import { immerFreeze } from "../../../tests/rigs/immer_freeze.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { pick, type Random, randomInteger, seededRandom } from "../../random.ts";
 import { MapStores } from "../store/map_store.ts";
@@ -312,6 +313,101 @@ for (const keys of [{}, { keyedBy: "key" }]) {
       assertEquals(step(({ list }) => assert(kept.row === list[0] && kept.byRow.has(list[0]))), "");
       assertMatch(step(() => change(kept)), /has changed durable.* in place/);
     }
+  });
+
+  Deno.test(`a part keeps its identity when the state becomes large, ${where}`, () => {
+    const notes = new WeakMap();
+    const { step } = hosted({ ...growing, ...keys, init: () => ({ notes }) });
+    const acts: Act[] = [
+      ({ list }, ctx) => (ctx.append(1), notes.set(list[0], "first")),
+      (_, ctx) => ctx.append(300),
+      ({ list }) => assertEquals(notes.get(list[0]), "first"),
+    ];
+    for (const act of acts) assertEquals(step(act), "");
+  });
+
+  Deno.test(`check and status find the parts that the volatile state has kept, ${where}`, () => {
+    for (const length of [1, 300]) {
+      const kept = {};
+      const found = [];
+      const look = ({ durable, kept }) => void found.push(kept.row === durable.list[0]);
+      const hooks = { check: look, ...!keys.keyedBy && { status: (state) => (look(state), {}) } };
+      const { agent, step } = hosted({ ...growing, ...keys, ...hooks, init: () => ({ kept }) });
+      agent.options = { checks: true };
+      agent.restart();
+      assertEquals(step(({ list }, ctx) => (ctx.append(length), kept.row = list[0])), "");
+      void agent.status;
+      assertEquals(found.slice(-2), keys.keyedBy ? [true] : [true, true]);
+    }
+  });
+
+  Deno.test(`a handler may freeze a large state as Immer does, ${where}`, () => {
+    for (const how of ["assign", "define"] as const) {
+      const { step, read } = hosted({
+        ...keys,
+        durable: z.object({ list: z.any().optional(), map: z.any().optional() }),
+        record: z.null(),
+        apply: ({ list, map }) => void (list.push({ n: 300 }), map.set(2, 2)),
+      });
+      const acts: Act[] = [
+        (_, ctx) => ctx.update({ list: rows(300), map: new Map([[1, new Set([1])]]) }),
+        (durable, ctx) => ctx.update(immerFreeze(durable, how)),
+        (_, ctx) => ctx.append(null),
+        ({ list }, ctx) => ctx.update({ list: immerFreeze(list.with(0, { n: 7 }), how) }),
+      ];
+      for (const act of acts) assertEquals(step(act), "");
+      const error = step((durable) => Object.freeze(Object.freeze(durable).list)[5].n++);
+      assertMatch(error, /has changed durable.list\[5\].n in place/);
+      const map = new Map([[1, new Set([1])], [2, 2]]);
+      assertEquals(read(), { list: rows(301).with(0, { n: 7 }), map });
+    }
+  });
+
+  Deno.test(`a change of long bytes fails, wherever it is among the records, ${where}`, () => {
+    const length = 100_001;
+    const { step, read } = hosted({
+      ...keys,
+      durable: z.object({ bytes: z.any().optional(), n: z.int().optional() }),
+      record: z.int(),
+      apply: ({ bytes }, n) => void (bytes[0] += n),
+    });
+    step((_, ctx) => ctx.update({ bytes: new Uint8Array(length) }));
+    const changes: Act[] = [
+      ({ bytes }) => bytes[length - 1]++,
+      ({ bytes }, ctx) => (bytes[9]++, ctx.append(1)),
+      ({ bytes }, ctx) => (ctx.append(0), bytes[9]++, ctx.update({ n: 1 }), ctx.append(0)),
+      ({ bytes }, ctx) => (bytes[9]++, ctx.update({ n: 1 })),
+      ({ bytes }, ctx) => (ctx.append(1), bytes[0]--),
+    ];
+    for (const change of changes) assertMatch(step(change), /changed durable.bytes in place/);
+    assertEquals(step(({ bytes }, ctx) => (ctx.append(1), ctx.append(bytes[0]))), "");
+    assertEquals(read(), { bytes: new Uint8Array(length).with(0, 2) });
+  });
+
+  Deno.test(`a step that takes bytes does not search a large volatile state, ${where}`, () => {
+    let visits = 0;
+    const counted = (object) => new Proxy(object, { ownKeys: (it) => (visits++, Object.keys(it)) });
+    const many = rows(1000).map(counted);
+    const kept = {};
+    const volatile = { many, map: new Map(many.entries()), wide: counted({ ...many }), kept };
+    const { step } = hosted({ ...growing, ...keys, init: () => volatile });
+    step((_, ctx) => ctx.append(25_000));
+    step(({ bytes }) => kept.bytes = bytes);
+    visits = 0;
+    assertEquals([step(({ bytes }) => bytes[0]), visits], ["", 0]);
+    assertMatch(step(() => kept.bytes[0]++), /has changed durable.bytes in place/);
+  });
+
+  Deno.test(`the error says so if a changed part has left the state, ${where}`, () => {
+    const { step } = hosted({
+      ...keys,
+      durable: () => ({ list: rows(300), byRow: new Map([[{ n: 0 }, 1]]) }),
+      record: z.null(),
+      apply: ({ list }) => void list.shift(),
+    });
+    step((_, ctx) => ctx.append(null));
+    assertMatch(step(({ list: [row] }, ctx) => (ctx.append(null), row.n++)), /a former part of/);
+    assertMatch(step(({ byRow }) => [...byRow.keys()][0].n++), /has changed durable.byRow/);
   });
 
   Deno.test(`a handler reads a large state as it reads a small one, ${where}`, () => {

@@ -155,7 +155,7 @@ export class SystemAccess {
   appendArrived(record: string): void {
     const { instance } = this;
     this.#context.requireOpen();
-    instance.guard.beforeRecord();
+    instance.guard.beforeRecord(false);
     this.#effects.appendArrived(instance, record);
     instance.guard.afterRecord(false);
   }

@@ -4,6 +4,7 @@
 import { dataDepthMax, isFields, isPlainObject, kindName } from "../../data/data.ts";
 import { showPath } from "../../text/wording.ts";
 import { baseClassOf } from "../../data/stored_as_is.ts";
+import { locksCollection } from "../../data/view.ts";
 
 /** The most values that one survey visits. A field may have half of those that the earlier fields have left. */
 export const surveyedValuesMax = 40_000;
@@ -61,7 +62,8 @@ export class StateSurvey {
     }
     if (!this.#visitElements(value)) return false;
     // The names of an array begin with its indexes.
-    const name = Object.keys(value).at(-1);
+    const name = Object.keys(value)
+      .findLast((each) => !locksCollection(value, each, Reflect.get(value, each)));
     if (name === undefined || (base === "Array" && /^\d+$/.test(name))) return true;
     return this.#lose(`its property ${JSON.stringify(name)} is not stored`);
   }
