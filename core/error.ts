@@ -97,6 +97,8 @@ export function shortenMessage(error: unknown): void {
 export function messageOf(error: unknown): string {
   try {
     const message: unknown = error instanceof Error ? error.message : error;
+    // The usual message needs no further call, for which there may be no room after a stack overflow.
+    if (typeof message === "string" && message.length <= textLengthMax) return message;
     return isSlowToShow(message) ? cannotBeShown : withinTextLimit(String(message));
   } catch {
     return cannotBeShown;
