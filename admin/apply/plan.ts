@@ -45,6 +45,8 @@ export interface Need {
   readonly count: number;
   /** What for: `for the data of counter`. */
   readonly why: string;
+  /** Set if these boxes supply the data of this agent. */
+  readonly dataOf?: string;
 }
 
 /** The first need that these boxes do not meet. */
@@ -119,7 +121,8 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
     if (was === undefined || phases === undefined) continue;
     // Otherwise nothing has to come from the old place.
     if (phases.some(({ tasks }) => !tasks.every(isEntering))) {
-      needs.push(...groupsOf(was).map((own) => most(own, `for the data of ${name}`)));
+      const why = `for the data of ${name}`;
+      needs.push(...groupsOf(was).map((own) => ({ ...most(own, why), dataOf: name })));
     }
     const old = groupsOf(was);
     const next = groupsOf(now);

@@ -527,6 +527,27 @@ Deno.test("a box that is gone for good is replaced, though another has lost its 
   assertEquals((await applyGrid(next, { lost: [a] })).outcome, "unchanged");
 });
 
+Deno.test("a change that needs the data of a group without a majority does not begin", async () => {
+  await using site = new Site();
+  const [a, b, c, d] = site.boxes;
+  const old = await site.grid("old.json", { club: [a, b, c] });
+  const next = await site.grid("next.json", { club: [d, b, c] });
+  await site.start(old, [a, b, c], { isNew: true, useSecret: true });
+  await add("club", [a, b, c], "red");
+  await site.stop([a, b]);
+  Deno.removeSync(dataFolder(old.path, b), { recursive: true });
+  await site.start(old, [b], { useSecret: true });
+  await site.start(next, [d], { join: true, useSecret: true });
+  await assertRejects(
+    () => applyGrid(old, next, { lost: [a], timeoutMs: 60_000 }),
+    Error,
+    `it needs a majority of club, whose replicas stand by on ${b}. Start ${a}, or see "A lost majority"`,
+  );
+  await site.start(old, [a], { useSecret: true });
+  assertEquals((await applyGrid(old, next)).outcome, "applied");
+  assertEquals(await add("club", [b, c, d], "blue"), ["red", "blue"]);
+});
+
 Deno.test("a box whose folder was set back abstains too", async () => {
   await using site = new Site();
   const [a, b, c] = site.boxes;
