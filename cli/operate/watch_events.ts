@@ -1,8 +1,10 @@
 // Streams the messages and states of a grid to the page of `ovid watch`. Boxes are traced only
 // while a page reads the stream.
 
-import { processSpace } from "../../box/telemetry/tracing.ts";
+import { isOnThisMachine, processSpace } from "../../box/telemetry/tracing.ts";
+import { isHere } from "../../core/config/address.ts";
 import type { LiveEvent } from "../../web/viewer/live.ts";
+import type { BoxControl } from "../../web/watch/protocol.ts";
 import { readTraced } from "./trace.ts";
 import type { BoxSupervisor } from "./watch_supervisor.ts";
 import { OperatorLink } from "../../admin/operator_link.ts";
@@ -19,7 +21,7 @@ export function follow(
   const encoder = new TextEncoder();
   const closing = new AsyncDisposableStack();
   const begin = (controller: ReadableStreamDefaultController<Uint8Array>) => {
-    const tell = (told: LiveEvent) => {
+    const tell = (told: LiveEvent | BoxControl) => {
       if (closing.disposed) return;
       controller.enqueue(encoder.encode(`data: ${JSON.stringify(told)}\n\n`));
       // If the page has disconnected, `enqueue` has just cancelled the stream.
@@ -29,9 +31,16 @@ export function follow(
     };
     closing.use(supervisor.follow(tell));
     for (const box of grid.boxes) {
+      // Only the address tells where a box is until it answers.
+      const address = addressOf(box);
+      tell({
+        kind: "control",
+        box,
+        isHere: isHere(`tcp://${address}`) || isOnThisMachine(address),
+      });
       const link = new OperatorLink("trace", {
         transport,
-        address: addressOf(box),
+        address,
         boxes: grid.boxes.map(addressOf),
         hello: { trace: {}, states: true },
         up: () => tell({ kind: "up", box, at: Date.now() }),
@@ -45,8 +54,10 @@ export function follow(
           const { type, agent, state, own, process, space } = message;
           const traced = readTraced(message);
           if (traced !== undefined) return tell({ at: Date.now(), ...traced, box });
-          if (type === "trace_box" && typeof process === "number" && space === processSpace()) {
-            supervisor.recordProcess(box, process);
+          if (type === "trace_box" && typeof process === "number") {
+            const isOwn = space === processSpace();
+            if (isOwn) supervisor.recordProcess(box, process);
+            tell({ kind: "control", box, isHere: isOwn });
           }
           if (type !== "trace_state" || typeof agent !== "string") return;
           const states = { state: String(state), own: typeof own === "string" ? own : undefined };

@@ -179,6 +179,7 @@ const endings: Partial<Record<ActKind, string>> = { pause: "Let it go on", parti
 export function actsFor(view: ViewerState, box: string) {
   const { run, cursor, hands } = view;
   if (hands === undefined || (run.events[cursor]?.atUs ?? 0) >= hands.untilUs) return [];
+  if (hands.whyNot?.(box) !== undefined) return [];
   const cause = crashes.find((kind) => hands.isOn(kind, box));
   // An action on a running grid happens now, whatever moment is shown.
   const state = view.isLive ? undefined : bandAt(run, box, cursor);
@@ -206,7 +207,11 @@ function actButtons(view: ViewerState, box: string): ComponentChild {
   const { run, hands } = view;
   const possible = actsFor(view, box);
   if (possible.length === 0) {
-    return h("p", { class: "acts" }, "The faults are over: all is repaired.");
+    return h(
+      "p",
+      { class: "acts" },
+      hands?.whyNot?.(box) ?? "The faults are over: all is repaired.",
+    );
   }
   const links = run.links.filter((link) => link.includes(box));
   const event = run.events[view.cursor];

@@ -69,6 +69,8 @@ export interface Hands {
   readonly kinds: readonly ActKind[];
   /** When all faults end, in virtual microseconds. No action is possible after that. */
   readonly untilUs: number;
+  /** Why no action on this box is possible; undefined if one is. */
+  whyNot?(box: string): string | undefined;
   /** Whether this action is in effect now. */
   isOn(kind: ActKind, box: string, from?: string): boolean;
   /** Starts this action now, or ends it if it is in effect. Later actions are undone. */

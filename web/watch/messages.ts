@@ -7,7 +7,7 @@ import { type ComponentChild, h } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { count } from "../../core/text/wording.ts";
 import { isPartOf } from "../../core/grid/parts.ts";
-import { LiveTrace } from "../viewer/live.ts";
+import { type LiveEvent, LiveTrace } from "../viewer/live.ts";
 import type { ViewedRun } from "../viewer/run.ts";
 import {
   type ActKind,
@@ -20,7 +20,7 @@ import { Viewer } from "../viewer/viewer.ts";
 import type { ConsoleAction, StartAction } from "./action_panel.ts";
 import type { ConfirmationTexts } from "./confirmation.ts";
 import { formatPlace } from "./place.ts";
-import type { PageSettings } from "./protocol.ts";
+import type { BoxControl, PageSettings } from "./protocol.ts";
 
 /** How often the viewer is updated with new events. */
 const refreshMs = 200;
@@ -69,6 +69,7 @@ class LiveView {
   readonly #withoutInternals: LiveTrace;
   readonly #viewer: Viewer;
   readonly #act: StartAction;
+  readonly #elsewhere = new Set<string>();
   #live: LiveTrace;
   /** The trace's counters when the viewer last read it, to detect new and discarded events. */
   #shown = { told: 0, forgotten: 0, version: 0 };
@@ -108,7 +109,8 @@ class LiveView {
   #follow(signal: AbortSignal): void {
     const source = new EventSource("events");
     source.onmessage = ({ data }) => {
-      const told = JSON.parse(data);
+      const told: LiveEvent | BoxControl = JSON.parse(data);
+      if (told.kind === "control") return this.#noteControl(told);
       for (const each of [this.#withInternals, this.#withoutInternals]) each.add(told);
     };
     source.onopen = () => this.#say("");
@@ -123,6 +125,12 @@ class LiveView {
       source.close();
       clearInterval(timer);
     });
+  }
+
+  #noteControl({ box, isHere }: BoxControl): void {
+    if (isHere) this.#elsewhere.delete(box);
+    else this.#elsewhere.add(box);
+    this.#viewer.show();
   }
 
   get #leftOut(): string[] {
@@ -166,6 +174,10 @@ class LiveView {
   readonly #hands: Hands = {
     kinds: ["kill", "pause"],
     untilUs: Infinity,
+    whyNot: (box) =>
+      this.#elsewhere.has(box)
+        ? `Box ${box} runs on another machine or in a container, so this page cannot kill, pause or start it.`
+        : undefined,
     isOn: (kind, box) =>
       kind === "kill" && this.#live.stateOf(box) === "down" ||
       kind === "pause" && this.#live.stateOf(box) === "paused",

@@ -24,7 +24,7 @@ export function overview(grid: Health, place: PageLocation): ComponentChild {
     h("h2", null, "Boxes"),
     table(
       "Boxes",
-      ["Box", "Condition", "Runs", "Up for", "Version"],
+      ["Box", "Condition", "Runs", "Up for", "Ovid"],
       boxes.map(({ box, condition, upMs, version }) => ({
         id: box,
         cells: [

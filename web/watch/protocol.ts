@@ -17,6 +17,13 @@ export interface PageSettings {
   readonly controlFlag: string;
 }
 
+/** Tells the page whether `ovid watch` can kill, pause and start a box. It comes among the events of the live trace. */
+export type BoxControl = {
+  readonly kind: "control";
+  readonly box: string;
+  readonly isHere: boolean;
+};
+
 /** How many items of work one question may act on. */
 export const batchSize = 100;
 

@@ -31,8 +31,8 @@ export async function withPage(url: string, act: (page: Page) => Promise<void>):
 }
 
 /** A test that is skipped without Chromium. */
-export function browserTest(name: string, fn: () => Promise<void>): void {
+export function browserTest(name: string, fn: () => Promise<void>, { ignore = false } = {}): void {
   // The browser driver keeps a process and timers of its own until it has closed.
   const options = { sanitizeOps: false, sanitizeResources: false };
-  Deno.test({ name, ignore: !hasBrowser, fn, ...options });
+  Deno.test({ name, ignore: ignore || !hasBrowser, fn, ...options });
 }

@@ -3,8 +3,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { eventually } from "../../eventually.ts";
 import { browserTest as test, withPage } from "../shared/browser.ts";
-import { Running, Workspace } from "../shared/support.ts";
-import { confirm, see } from "./console_page.ts";
+import { ovidCommand, Running, Workspace } from "../shared/support.ts";
+import { addressOf, confirm, see } from "./console_page.ts";
 
 const waitMs = 60_000;
 
@@ -80,3 +80,17 @@ test("ovid watch --control: shows messages and states, and kills, pauses and sta
   const isFree = () => Deno.connect({ port }).then((link) => link.close(), () => true);
   await eventually("the box that it started has ended", isFree, waitMs);
 });
+
+test("ovid watch --control: offers no action on a box whose process it cannot see", async () => {
+  using workspace = new Workspace().copy("examples", "kvs");
+  const grid = workspace.file("grid.json");
+  await using _box = new Running(["box", grid]);
+  // As in a container, it has process ids of its own.
+  const apart = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child"];
+  const { command, args } = ovidCommand(["watch", grid, "--control"]);
+  await using watch = new Running([], { command: "unshare", line: [...apart, command, ...args] });
+  await withPage(await addressOf(watch), async (page) => {
+    await see(page, ".acts", "runs on another machine or in a container");
+    assertEquals(await page.locator(".acts button").count(), 0);
+  });
+}, { ignore: Deno.build.os !== "linux" });
