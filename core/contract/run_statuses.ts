@@ -19,3 +19,11 @@ export function sumRuns(reports: readonly unknown[]): RunsByStatus | undefined {
 
 /** The alarms that an open run waits for. The alarm that deletes a run is not pending work. */
 export const waitAlarms = ["step", "resume"] as const;
+
+/** A stuck run is stored as an alarm that has failed. Its error begins with this. */
+export const stuckPrefix = "the run is stuck: ";
+
+/** Whether some pending work stands for a stuck run. */
+export const isStuckRun = (
+  { kind, name, error }: { readonly kind: string; readonly name: string; readonly error?: string },
+): boolean => kind === "alarm" && name === "resume" && error?.startsWith(stuckPrefix) === true;

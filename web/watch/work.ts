@@ -1,6 +1,7 @@
 // Pending work as a table, with the actions that each item allows.
 
 import { type ComponentChild, h } from "preact";
+import { isStuckRun } from "../../core/contract/run_statuses.ts";
 import { printableLines } from "../../core/text/escape.ts";
 import { workActions, type WorkView } from "../../core/messages/inspection.ts";
 import { button } from "../viewer/view.ts";
@@ -70,7 +71,9 @@ export function workTable(
   );
 }
 
-function detailsOf({ id, kind, name, to, since, input, queue }: WorkView): ComponentChild {
+function detailsOf(work: WorkView): ComponentChild {
+  const { id, kind, to, since, input, queue } = work;
+  const name = isStuckRun(work) ? "stuck run" : work.name;
   return h(
     "details",
     null,
@@ -91,15 +94,11 @@ function stackOf({ thrownAt }: WorkView): ComponentChild {
   );
 }
 
-/** A stuck run is listed as an alarm with an error. */
-const isStuckRun = ({ kind, error }: WorkView, { isWorkflow }: AgentProps): boolean =>
-  isWorkflow && kind === "alarm" && error !== undefined;
-
 function nextOf(work: WorkView, props: AgentProps): ComponentChild {
   const { agent, place } = props;
   const { name, status, nextAt, isActivityHeld, isHeldByRestore } = work;
   const waitsFor = work.waitsFor &&
-    (isStuckRun(work, props) ? "a deploy or a repair" : work.waitsFor);
+    (isStuckRun(work) ? "a deploy or a repair" : work.waitsFor);
   if (status === "running") return "running now";
   if (status === "givenUp") return h("span", { class: "warned" }, "given up");
   if (status === "held") {
@@ -125,7 +124,7 @@ function rowButtons(work: WorkView, props: AgentProps): ComponentChild {
     "div",
     { class: "buttons" },
     actionButtons([work], props),
-    isStuckRun(work, props) && place.key === undefined &&
+    isStuckRun(work) && place.key === undefined &&
       link({ view: "entities", agent, key: work.key }, "Repair or cancel the run"),
   );
 }

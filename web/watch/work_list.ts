@@ -3,6 +3,7 @@
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
+import { isStuckRun } from "../../core/contract/run_statuses.ts";
 import {
   type ActivityLimit,
   type BlockedWork,
@@ -74,7 +75,7 @@ export function WorkList(props: ListProps): ComponentChild {
         unlisted !== undefined && quiet(unlisted),
         items.length === 0 && unlisted === undefined &&
         quiet(isPartial ? `No ${list} work matches.` : `No work of ${agent} is ${list}.`),
-        [...Map.groupBy(items, ({ name, kind }) => `${name} (${kind})`)]
+        [...Map.groupBy(items, titleOf)]
           .sort(([a], [b]) => a < b ? -1 : 1)
           .map(([title, all]) => group(title, all, answer, props)),
         h(Pager, { place, next }),
@@ -83,6 +84,9 @@ export function WorkList(props: ListProps): ComponentChild {
     }),
   ];
 }
+
+const titleOf = (work: WorkView): string =>
+  isStuckRun(work) ? "stuck runs" : `${work.name} (${work.kind})`;
 
 const isHeld = ({ holds = [] }: AgentHolds, name: string): boolean =>
   holds.some((hold) => hold.name === name);

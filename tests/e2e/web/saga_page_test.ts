@@ -79,6 +79,7 @@ async function endWaits(page: Page, shop: Shop): Promise<void> {
   await see(page, status, /^done/);
 
   await follow(page, "1 stuck run");
+  await see(page, ".group h3", "stuck runs");
   await seeButtons(page, '[aria-label="Failing work"]', ["Hold"]);
   await assertFits(page, "stuck");
   await follow(page, "Repair or cancel the run");
