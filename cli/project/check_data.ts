@@ -18,6 +18,7 @@ import { readManifest, requireOwn, requireUndivided } from "../../box/journal/ma
 import { agentNameOf, findMisreading } from "../../box/journal/meanings.ts";
 import { type AgentInstance, attrsOf } from "../../core/host/handlers/instance.ts";
 import { isLedgerRecord, ledgerField, workIn } from "../../core/host/records/ledger.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
@@ -48,6 +49,9 @@ export interface DataVerdict {
   readonly agent?: string;
   /** How many records were read after the snapshot, if there is one. */
   readonly records?: number;
+  /** How many entities were checked; missing without `keyedBy`. For a workflow, `runCount` has that number. */
+  readonly entityCount?: number;
+  readonly runCount?: number;
   readonly fault?: string;
   /** A risk of the deploy that does not fail the check. */
   readonly warning?: string;
@@ -161,7 +165,7 @@ function hasLedger(image: DurableImage): boolean {
     [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
 }
 
-type Findings = Pick<DataVerdict, "fault" | "warning" | "entities">;
+type Findings = Pick<DataVerdict, "fault" | "warning" | "entities" | "entityCount" | "runCount">;
 
 type Pass = Pick<RowChecks, "tell" | "fields">;
 
@@ -215,5 +219,7 @@ function checkAgent(instance: AgentInstance, agent: AgentDefinition, pass: Pass)
   const faults = [checkWork(id, agent, pending()), answers.faultOf(id), found?.fault].filter(
     Boolean,
   );
-  return faults.length === 0 ? {} : { ...found, fault: faults.join(". ") };
+  if (faults.length > 0) return { ...found, fault: faults.join(". ") };
+  if (agent.keyedBy === undefined) return {};
+  return isWorkflow(agent) ? { runCount: check.count } : { entityCount: check.count };
 }

@@ -33,6 +33,11 @@ export class EntityCheck {
     this.#attrs = attrs;
   }
 
+  /** How many entities it has checked. */
+  get count(): number {
+    return this.#count;
+  }
+
   /** @throws {Error} if the entity cannot be indexed. */
   add(key: string, durable: unknown): void {
     for (const [name, call] of [["index", indexFieldsOf], ["search", checkSearch]] as const) {

@@ -2,7 +2,7 @@
 
 import { describeOwner } from "../../core/grid/parts.ts";
 import { printable } from "../../core/text/escape.ts";
-import { count } from "../../core/text/wording.ts";
+import { count, plural } from "../../core/text/wording.ts";
 import type { DataVerdict } from "./check_data.ts";
 
 const entitiesShownMax = 100;
@@ -17,8 +17,7 @@ export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
     const [first] = parts;
     if (first === undefined) return [];
     const faults = parts.flatMap(({ fault }) => fault ?? []);
-    const records = parts.reduce((sum, { records = 0 }) => sum + records, 0);
-    const fine = `${ownerOf(first)} can read its data, ${count(records, "record")}`;
+    const fine = `${ownerOf(first)} can read its data, ${amountOf(parts)}`;
     const entities = parts.flatMap(({ entities = [] }) => entities);
     const list = entities.slice(0, entitiesShownMax)
       .map(({ key, problem }) => printable(`  ${JSON.stringify(key)}: ${problem}`)).join("\n");
@@ -30,4 +29,16 @@ export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
       ...entities.length > entitiesShownMax ? [`  --json names ${entities.length} of them`] : [],
     ];
   });
+}
+
+/** What was checked of an agent: the records after its snapshot, and its runs or entities. */
+function amountOf(parts: readonly DataVerdict[]): string {
+  const records = count(parts.reduce((sum, { records = 0 }) => sum + records, 0), "record");
+  for (const { runCount, entityCount } of parts) {
+    if (runCount !== undefined) return `${records} and ${plural(runCount, "run")}`;
+    if (entityCount !== undefined) {
+      return `${records} and ${plural(entityCount, "entity", "entities")}`;
+    }
+  }
+  return records;
 }

@@ -20,3 +20,15 @@ Deno.test("verdictLines() has one line for the parts of a shard on a box", () =>
     "b3: its folder is missing",
   ]);
 });
+
+Deno.test("verdictLines() says how many entities or runs were checked", () => {
+  const lines = verdictLines([
+    { box: "b1", agent: "orders/c1", records: 1 },
+    { box: "b1", agent: "orders/r1of3", records: 0, entityCount: 120 },
+    { box: "b1", agent: "refunds", records: 9, runCount: 1 },
+  ]);
+  assertEquals(lines, [
+    "b1: orders can read its data, 1 record and 120 entities",
+    "b1: refunds can read its data, 9 records and 1 run",
+  ]);
+});
