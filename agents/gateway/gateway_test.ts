@@ -462,6 +462,8 @@ Deno.test("gateway serves /metrics only with its token, or if its attrs ask for 
   assertEquals(statusOf({ token }, { authorization: `Bearer ${token}` }), 200);
   assertEquals(statusOf({ token }), 401);
   assertEquals(statusOf({}), 404);
+  const [, refusal] = site().post("/metrics", "", {}, { method: "GET" });
+  assertMatch(refusal.error, /set "metrics": true/);
   assertEquals(statusOf({ metrics: true }), 200);
   assertEquals(statusOf({ metrics: true }, {}, "POST"), 405);
   assertEquals(statusOf({ token, metrics: false }, { authorization: `Bearer ${token}` }), 404);

@@ -8,6 +8,7 @@ import { isWithinBytes, validateRequestSize, valueBytesMax } from "../../core/da
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
+import { metricsPath } from "../../core/contract/http_rules.ts";
 import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
@@ -64,6 +65,13 @@ export function unknownPath(path: string, ctx: GatewayContext): GatewayAnswer {
   // For the path /AGENT, list the paths that this agent serves.
   const target = targetOf(`${path}/`, ctx);
   if (target !== undefined) return notFound(path, pathsOf(target.agent, target.definition));
+  if (path === metricsPath) {
+    return errorAnswer(
+      404,
+      'This gateway serves no metrics: set "metrics": true in its attrs',
+      true,
+    );
+  }
   return notFound(path, [
     ...ctx.attrs.expose.map((agent) => `${pathOf(agent, "")}...`),
     openApiPath,
