@@ -18,7 +18,7 @@ import { idleLine, idleRepeatMs } from "../transport/mesh/idle_clients.ts";
 import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
-import { bulkLine, formatFrame, FrameReader, parseFrame } from "../transport/wire.ts";
+import { bulkLine, formatFrame, FrameReader, identifyMs, parseFrame } from "../transport/wire.ts";
 import {
   describeGap,
   gapOfWelcome,
@@ -50,9 +50,6 @@ const doublingsMax = 2;
  * clients could keep a full box so busy that its admitted clients lose their links.
  */
 const refusedMs = 5000;
-
-/** How long a box waits for the hello of a new connection before it closes that. */
-const helloMsMax = 1000;
 
 /** How long an unused connection stays open, so that the box closes its end first. */
 const unusedMs = 2000;
@@ -254,7 +251,7 @@ export class ClientLink {
       },
       closed: (reason) => {
         const mayBeLate = link.bytesIn === 0 && !wasSilent && !this.#end.signal.aborted &&
-          clock.now() - this.#dialledAt >= helloMsMax;
+          clock.now() - this.#dialledAt >= identifyMs;
         down(reason, wasRefused ? "refused" : "lost", mayBeLate);
       },
     }, clock);

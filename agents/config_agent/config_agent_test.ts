@@ -145,15 +145,20 @@ slow.test("canary: a box that is declared lost while it runs lets both changes b
   assert(seeds.some((seed) => winnersOf(race(seed, { losesDisks: true, lost: ["a"] })).size > 1));
 });
 
-Deno.test("a box that abstains excuses only the lost boxes, and takes over the votes of the others", () => {
+function bootedHost(box, fingerprint) {
   const host = new Host({
-    box: "b",
-    grid: withConfigAgents({ agents: new Map(), boxes }, { box: "b", fingerprint: "old" }),
+    box,
+    grid: withConfigAgents({ agents: new Map(), boxes }, { box, fingerprint }),
     definitions: new Map([[configAgentType, configAgent]]),
     seed: 1n,
     isClient: (id) => id === boxItself || id === "user",
   });
   host.boot(0);
+  return host;
+}
+
+Deno.test("a box that abstains excuses only the lost boxes, and takes over the votes of the others", () => {
+  const host = bootedHost("b", "old");
   const answer = (from, message) =>
     host.step(0, [{ kind: "mail", envelope: { from, to: configAgentOn("b"), message } }]).sends
       .find(({ to }) => to === from)?.message;
@@ -174,14 +179,7 @@ Deno.test("a box that abstains excuses only the lost boxes, and takes over the v
 });
 
 Deno.test("a box that stands by does not go back to an earlier change", () => {
-  const host = new Host({
-    box: "d",
-    grid: withConfigAgents({ agents: new Map(), boxes }, { box: "d", fingerprint: "new" }),
-    definitions: new Map([[configAgentType, configAgent]]),
-    seed: 1n,
-    isClient: (id) => id === boxItself || id === "user",
-  });
-  host.boot(0);
+  const host = bootedHost("d", "new");
   const entered = (from, message) =>
     host.step(0, [{ kind: "mail", envelope: { from, to: configAgentOn("d"), message } }]).sends
       .filter(({ to }) => to === boxItself).map(({ message }) => message.progress.stage);

@@ -10,7 +10,7 @@ import type { Clock } from "../clock.ts";
 import type { Proof } from "../identity.ts";
 import type { PeerKind, SessionLimits } from "./session.ts";
 import type { Listener, Transport } from "../transport.ts";
-import type { WireDialect } from "../wire.ts";
+import { identifyMs, type WireDialect } from "../wire.ts";
 
 export interface MeshLimits extends SessionLimits {
   /** How many unidentified connections may be open, in addition to one for each box. */
@@ -40,7 +40,7 @@ export interface MeshLimits extends SessionLimits {
 export const meshLimitsDefault: MeshLimits = {
   lineBytesMax,
   queueCharactersMax: 16 << 20,
-  identifyMs: 1000,
+  identifyMs,
   helloMs: 250,
   clientSilenceMs: 2000,
   foreignPingMs: 1100,

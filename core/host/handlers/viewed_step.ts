@@ -79,7 +79,7 @@ const searchedValuesMax = 200;
 /** Marks the objects with more keys than that, since even counting them takes long. */
 const wideObjects = weakField<true>();
 
-/** Those of `parts` that a search finds in the author's volatile state. It does not look into views. */
+/** The unprotected `parts` that the author's volatile state holds, as far as a short search outside of views finds them. */
 function keptIn(state: State, parts: ReadonlySet<object>): object[] {
   const objects = new Set<object>([state]);
   let left = searchedValuesMax;
