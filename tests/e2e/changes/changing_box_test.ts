@@ -182,7 +182,7 @@ Deno.test({
     site.start("old.json", b);
     await add("list", [b], "red");
     await says(site.start("next.json", a), "stands by");
-    await new Proposer(old, next).apply();
+    await site.fine("apply", old.path, next.path, "--yes");
     assertEquals(await add("list", [a], "blue"), ["red", "blue"]);
   },
 });
