@@ -46,7 +46,8 @@ function commandOf(args: readonly string[], folder: string): SelfCommand {
   const program = isBuilt ? programFolder() : dirname(configFile());
   // Two commas stand for one in a list of paths.
   const paths = [folder, program].map((path) => path.replaceAll(",", ",,"));
-  const permissions = [`--allow-read=${paths}`, "--allow-env"];
+  // It may run programs only until it has compiled the folder.
+  const permissions = [`--allow-read=${paths}`, "--allow-env", "--allow-run"];
   const all = isBuilt ? runtimeArgs(program, args) : selfCommand(args, ["--cached-only"]).args;
   return {
     command: Deno.execPath(),

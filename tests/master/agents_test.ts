@@ -149,6 +149,37 @@ Deno.test("gradeAgents() gives a submission nothing outside its folder", async (
   assertEquals([result?.verdict, result?.faults], ["correct", []]);
 });
 
+Deno.test("ovid grade --agents runs all files that ovid sim runs", async () => {
+  using lab = new Workspace().copyAsIs("examples/agent_lab", "tests");
+  await Deno.writeTextFile(lab.file("points.json"), '{ "causal": { "runs": 3 } }');
+  using submission = new Workspace();
+  await Deno.mkdir(submission.file("lib"));
+  const files = {
+    "tsconfig.json": '{ "compilerOptions": { "paths": { "@lib/*": ["./lib/*"] } } }',
+    "lib/index.ts": "class One { value = 1 }\ninterface Two {}\nexport { One, Two };",
+    "lib/decorated.ts": "const same = (value: unknown) => value;\nexport default @same class {}",
+    "lib/computed.ts": "export default 3 as number;",
+    "lib/old.cjs": "exports.four = 4;",
+    "lib/data.json": "5",
+    "notes.ts": "This draft is never imported, and does not compile.",
+    "member.ts": `import { One } from "./lib";
+      import "@lib/decorated";
+      import { four } from "./lib/old.cjs";
+      import five from "./lib/data.json";
+      const name = "./lib/computed.ts";
+      const sum = new One().value + (await import(name)).default + four + five;
+      if (sum !== 13) throw new Error(\`The sum is \${sum}\`);
+      ${solution}`,
+  };
+  for (const [name, text] of Object.entries(files)) {
+    await Deno.writeTextFile(submission.file(name), text);
+  }
+  const gradeIt = () => ovid(["grade", lab.path, "--agents", submission.path]);
+  assertMatch((await gradeIt()).stdout, /^causal correct /);
+  await Deno.writeTextFile(submission.file("lib/index.ts"), "\nexport class One {");
+  assertMatch((await gradeIt()).stdout, /^causal error .*lib\/index\.ts:\d+:\d+/s);
+});
+
 Deno.test("gradeAgents() does not believe results that a submission prints", async () => {
   const line = JSON.stringify({ scenario: "causal", verdict: "fine" });
   const forger = `for (let run = 0; run < 1000; run++) console.log('${line}'); Deno.exit(0);`;

@@ -32,10 +32,44 @@ export interface CompiledScript extends Omit<ModuleFunction, "code"> {
 /** Undefined until esbuild has been loaded, which takes an asynchronous import. */
 let transformSync: Esbuild["transformSync"] | undefined;
 
+/** What esbuild has made of a file. An error is thrown only if the file is really imported. */
+type Compiled = readonly [file: string, result: TransformResult | Error];
+
+/** The results of {@linkcode compileAhead}, with which each compiler begins. */
+let compiledAhead: readonly Compiled[] = [];
+
+/** Compiles files without running them, for a process that will not be allowed to start esbuild later. */
+export async function compileAhead(
+  files: readonly string[],
+  resolver: Resolver,
+  runtime: Runtime,
+): Promise<void> {
+  compiledAhead = await transformAll(files, resolver, runtime);
+}
+
+function transformAll(
+  files: readonly string[],
+  resolver: Resolver,
+  { target }: Runtime,
+): Promise<Compiled[]> {
+  return withEsbuild((esbuild) => {
+    transformSync = esbuild.transformSync;
+    const transform = async (file: string): Promise<Compiled> => {
+      const input = transformOf(file, resolver, target);
+      try {
+        return [file, await esbuild.transform(...input)];
+      } catch (error) {
+        return [file, errorOf(file, error)];
+      }
+    };
+    const orError = (file: string) => transform(file).catch((error): Compiled => [file, error]);
+    return Promise.all(files.map(orError));
+  }).catch((error) => files.map((file) => [file, errorOf(file, error)]));
+}
+
 export class Compiler {
   readonly #runtime: Runtime;
-  /** What esbuild has made of each file. An error is thrown only if its file is really imported. */
-  readonly #results = new Map<string, TransformResult | Error>();
+  readonly #results = new Map(compiledAhead);
   readonly #scripts = new Map<string, CompiledScript>();
 
   constructor(runtime: Runtime) {
@@ -59,7 +93,11 @@ export class Compiler {
    */
   async prepare(files: readonly string[], resolver: Resolver, rewriter?: Rewriter): Promise<void> {
     const open = files.filter((file) => !this.#results.has(file) && !resolver.isCommonJs(file));
-    if (open.length > 0 || transformSync === undefined) await this.#transform(open, resolver);
+    if (open.length > 0 || transformSync === undefined) {
+      for (const each of await transformAll(open, resolver, this.#runtime)) {
+        this.#results.set(...each);
+      }
+    }
     const mapped: Promise<unknown>[] = [];
     for (const file of files) {
       if (resolver.isCommonJs(file)) this.scriptOf(file, resolver);
@@ -70,18 +108,6 @@ export class Compiler {
       this.#scripts.set(file, this.#finish(file, result, resolver, mapped, rewriter));
     }
     await Promise.all(mapped);
-  }
-
-  async #transform(files: readonly string[], resolver: Resolver): Promise<void> {
-    await withEsbuild((esbuild) => {
-      transformSync = esbuild.transformSync;
-      const transform = async (file: string) =>
-        await esbuild.transform(...transformOf(file, resolver, this.#runtime.target))
-          .catch((error) => errorOf(file, error));
-      return Promise.all(files.map(async (file) => {
-        this.#results.set(file, await transform(file).catch((error) => error));
-      }));
-    }).catch((error) => files.forEach((file) => this.#results.set(file, errorOf(file, error))));
   }
 
   /**
@@ -159,6 +185,6 @@ function errorOf(file: string, error: unknown): Error {
   return new Error(
     fieldsOf(error).errors
       ? describeBuildError(error, dirname(file))
-      : `${file} needs esbuild, which cannot start: ${messageOf(error)}`,
+      : `${file} needs esbuild, which must be installed and allowed to run: ${messageOf(error)}`,
   );
 }
