@@ -7,7 +7,7 @@ import { foreignLauncher, runBuild } from "../../master/foreign.ts";
 import { gradeFolder } from "../../master/grader.ts";
 import type { TestResult } from "../../master/report.ts";
 import { eventually } from "../eventually.ts";
-import { Folder, freePorts, runScript } from "./support.ts";
+import { Folder, freePorts, runScript, withoutLoadNotices } from "./support.ts";
 
 const root = fromFileUrl(new URL("../../", import.meta.url));
 
@@ -220,7 +220,7 @@ Deno.test("ovid grade: outlives a ./stopall that kills all processes with the na
     const { code, stdout, stderr } = await ovid(["grade", folder.path, "--process", file], {
       PATH,
     });
-    assertEquals([code, stderr], [0, ""], stdout);
+    assertEquals([code, withoutLoadNotices(stderr)], [0, ""], stdout);
     assertStringIncludes(stdout, "2 of 2 correct");
   }
 });
@@ -231,13 +231,13 @@ Deno.test("ovid grade --build: runs ./build first, if there is one, and reports 
   folder.writeScript("process", "exit 1");
   const args = ["grade", folder.path, "--process", folder.file("process")];
   const without = await ovid([...args, "--build"]);
-  assertEquals([without.code, without.stderr], [1, ""]);
+  assertEquals([without.code, withoutLoadNotices(without.stderr)], [1, ""]);
   folder.writeScript("build", "echo built > result");
   const unbuilt = await ovid(args);
   assertEquals(unbuilt.code, 1);
   assertStringIncludes(unbuilt.stderr, "--build runs it first");
   const built = await ovid([...args, "--build"]);
-  assertEquals([built.code, built.stderr], [1, ""]);
+  assertEquals([built.code, withoutLoadNotices(built.stderr)], [1, ""]);
   assertEquals(Deno.readTextFileSync(folder.file("result")), "built\n");
   folder.writeScript("build", "echo no semicolon; exit 2");
   const failed = await ovid([...args, "--build", "--json"]);

@@ -4,7 +4,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { ovid, projectPath, Running } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 import { pluginText } from "../rigs/boxes.ts";
-import { Folder, freePorts } from "./support.ts";
+import { Folder, freePorts, withoutLoadNotices } from "./support.ts";
 
 const dummies = (...ports) =>
   JSON.stringify(Object.fromEntries(
@@ -41,7 +41,7 @@ Deno.test("ovid grade --jobs: prints and reports what --jobs 1 does, in the same
   assertEquals(beside.same, alone.same);
   assertMatch(beside.stdout, /^a correct .*\nb correct .*\nc wrong /);
   assertStringIncludes(beside.stdout, "3 of 5 correct, 5 of 7 points, 1 not graded");
-  assertEquals(alone.stderr, "");
+  assertEquals(withoutLoadNotices(alone.stderr), "");
   assertStringIncludes(beside.stderr, "ovid: c did not pass, and will run again alone\n");
 });
 

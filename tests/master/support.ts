@@ -117,3 +117,7 @@ export class Folder implements Disposable {
     Deno.removeSync(this.path, { recursive: true });
   }
 }
+
+/** The grader's standard error, without the lines that only a busy machine causes. */
+export const withoutLoadNotices = (stderr: string): string =>
+  stderr.replaceAll(/^ovid: \S+ did not pass while the machine was busy, and runs again\n/gm, "");
