@@ -81,7 +81,7 @@ linuxTest("a restore gives way to a box that starts meanwhile", async () => {
   disk.onStep = () => Deno.mkdirSync(dataFolder(loaded.path, boxes[2]), { recursive: true });
   const restore = () => restoreGrid(loaded, disk.file("backup"));
   const { message } = await assertRejects(restore, Error, "it has data in");
-  assertMatch(message, /: mv \S+\.ovid\/\w+ "\$\(mktemp -d \S+\.ovid\/before\.XXXX\)"$/);
+  assertMatch(message, /: mv .+\.ovid\/\w+'? "\$\(mktemp -d .+\.ovid\/before\.XXXX'?\)"$/);
   assertEquals(exists(dataFolder(loaded.path, boxes[0])), false);
 });
 

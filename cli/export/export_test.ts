@@ -112,7 +112,8 @@ Deno.test("ovid export kubernetes: the pod of a box that has left is idle, or go
     await folder.run("kubernetes", on(2), "b"),
   );
   assertEquals(replicas, 2);
-  const script = container?.command?.[2]?.replaceAll("exec ovid", "exec echo") ?? "";
+  const script = 'say() { echo "$@"; exit; }\n' +
+    container?.command?.[2]?.replaceAll("exec ovid", "say");
   const said = [["g-0", "10.0.0.1"], ["g-1", "fd00::1"]].map(([POD = "", POD_IP = ""]) => {
     const shell = new Deno.Command("sh", { args: ["-c", script], env: { POD, POD_IP } });
     return new TextDecoder().decode(shell.outputSync().stdout).replace(/ --insecure.*|\n/s, "");
