@@ -1,8 +1,8 @@
 // Streams the messages and states of a grid to the page of `ovid watch`. Boxes are traced only
 // while a page reads the stream.
 
+import { isReachable } from "../../admin/start/empty_start.ts";
 import { isOnThisMachine, processSpace } from "../../box/telemetry/tracing.ts";
-import { isHere } from "../../core/config/address.ts";
 import type { LiveEvent } from "../../web/viewer/live.ts";
 import type { BoxControl } from "../../web/watch/protocol.ts";
 import { readTraced } from "./trace.ts";
@@ -33,11 +33,7 @@ export function follow(
     for (const box of grid.boxes) {
       // Only the address tells where a box is until it answers.
       const address = addressOf(box);
-      tell({
-        kind: "control",
-        box,
-        isHere: isHere(`tcp://${address}`) || isOnThisMachine(address),
-      });
+      tell({ kind: "control", box, isHere: !isReachable(address) || isOnThisMachine(address) });
       const link = new OperatorLink("trace", {
         transport,
         address,
@@ -55,9 +51,9 @@ export function follow(
           const traced = readTraced(message);
           if (traced !== undefined) return tell({ at: Date.now(), ...traced, box });
           if (type === "trace_box" && typeof process === "number") {
-            const isOwn = space === processSpace();
-            if (isOwn) supervisor.recordProcess(box, process);
-            tell({ kind: "control", box, isHere: isOwn });
+            const isHere = space === processSpace();
+            if (isHere) supervisor.recordProcess(box, process);
+            tell({ kind: "control", box, isHere });
           }
           if (type !== "trace_state" || typeof agent !== "string") return;
           const states = { state: String(state), own: typeof own === "string" ? own : undefined };

@@ -1,7 +1,13 @@
-// The words for holds and blocked queues that the terminal and the page of `ovid watch` share.
+// The words about pending work that the host, the terminal and the page of `ovid watch` share.
 
 import { plural, quote } from "../text/wording.ts";
 import type { ActivityHold, BlockedWork } from "./inspection.ts";
+
+/**
+ * The prefix of the error of an activity that has succeeded with an unusable result. It is part of
+ * the stored format: nothing else marks a success whose result could not be stored.
+ */
+export const successPrefix = "it has succeeded, but ";
 
 /** Such as `17 activities waiting behind failing work in queue "acme" of post`. */
 export function describeBlocked(blocked: BlockedWork): string {

@@ -7,6 +7,7 @@ import {
   type WorkOffer,
   type WorkView,
 } from "../../core/messages/inspection.ts";
+import { successPrefix } from "../../core/messages/work_wording.ts";
 import type { ConfirmationTexts } from "./confirmation.ts";
 
 export type WorkListName = "failing" | "held";
@@ -19,9 +20,6 @@ export interface ActionIntent {
   /** Set if the action is for all work in this list that has the kind and name of `work`. */
   readonly list?: WorkListName | undefined;
 }
-
-/** On a box of 0.6.0, only this prefix of its error marks an activity that has succeeded with an unusable result. */
-const successPrefix = "it has succeeded, but ";
 
 /** A box of 0.6.0 makes no offer. It refuses an action that does not apply, and says why. */
 export function offerOf(work: WorkView): WorkOffer {

@@ -2,6 +2,7 @@
 // stored. Reporting a failure would be unsafe: the handler might repeat a payment with another
 // card. A retry would return the same result. So the work waits for repair, listed as failing.
 
+import { successPrefix } from "../../messages/work_wording.ts";
 import { errorLengthMax } from "../../error.ts";
 import type { Activity, KeptResult, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
@@ -9,12 +10,6 @@ import { postponement } from "./work.ts";
 
 /** The note about an unusable result. It has `name`, `id`, `error`, and the entity's `key`. */
 export const unusableNote = "activity.unusable";
-
-/**
- * The prefix of the work's error. It is part of the stored format: nothing else marks a success
- * whose result could not be stored.
- */
-const successPrefix = "it has succeeded, but ";
 
 /** Whether the outcome of pending work is known, but has not reached its handler yet. */
 export function hasOutcome({ result, isHeld, error }: Work): boolean {
