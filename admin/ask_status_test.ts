@@ -17,5 +17,5 @@ Deno.test("readStatus() takes a status without a report for a fault", () => {
   const { box, status } = answerOf("b");
   const answer = readStatus(box, forClient(status, {}));
   assert("fault" in answer);
-  assertStringIncludes(answer.fault, "it runs an Ovid before 0.6.0");
+  assertStringIncludes(answer.fault, "it runs an Ovid before 0.7.0");
 });

@@ -453,7 +453,7 @@ Deno.test("Box that reaches others by a server: a client may trace it, even one 
   await using _first = await grounds().start(boxA, options);
   const answerTo = async (trace: unknown) => {
     const connection = await tcp.dial(addresses[0] ?? "", new AbortController().signal);
-    const hello = JSON.stringify({ ovid: 1, client: "tracer", trace });
+    const hello = JSON.stringify({ client: "tracer", trace });
     await connection.write(new TextEncoder().encode(`hello ${hello}\n`));
     const answer = new TextDecoder().decode(await connection.read());
     connection.close();

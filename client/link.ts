@@ -21,7 +21,7 @@ import type { Connection, Transport } from "../transport/transport.ts";
 import { bulkLine, formatFrame, FrameReader, identifyMs, parseFrame } from "../transport/wire.ts";
 import {
   describeGap,
-  gapOfWelcome,
+  gapOfVersion,
   upgradeAdvice,
   wireVersion,
 } from "../transport/wire_version.ts";
@@ -99,7 +99,7 @@ export function withAddress(address: string, reason: string): string {
 /** Why a box's hello ends the link; undefined if it does not. */
 function refusalIn(hello: { readonly [key: string]: Json | undefined }): string | undefined {
   if (typeof hello.refused === "string") return hello.refused;
-  const gap = gapOfWelcome(hello);
+  const gap = gapOfVersion(hello);
   const advice = gap === "older" ? upgradeAdvice : "Upgrade this program";
   return gap && `it runs ${describeGap(gap)}. ${advice}`;
 }

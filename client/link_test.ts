@@ -5,7 +5,7 @@ import { LineDecoder } from "../transport/lines.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { Connection } from "../transport/transport.ts";
 import { TestClock } from "../tests/rigs/clock.ts";
-import { wireVersion } from "../transport/wire_version.ts";
+import { previousRelease, wireVersion } from "../transport/wire_version.ts";
 import { ClientLink } from "./link.ts";
 
 const address = "127.0.0.1:5000";
@@ -129,7 +129,10 @@ Deno.test("ClientLink: a box that refuses it is not dialled again at once", asyn
 
 Deno.test("ClientLink: it refuses a box whose release is too old or too new", async () => {
   const reasons = new Map([
-    [1, "it runs an Ovid before 0.6.0. Stop the grid, and upgrade it as a whole"],
+    [
+      wireVersion - 2,
+      `it runs an Ovid before ${previousRelease}. Stop the grid, and upgrade it as a whole`,
+    ],
     [wireVersion + 2, "it runs an Ovid that is two or more releases newer. Upgrade this program"],
   ]);
   for (const [ovid, reason] of reasons) {

@@ -64,9 +64,9 @@ interface Attempt {
 }
 
 const note = 'mail boss diary {"type":"note","by":"boss"}\n';
-const asBoxB = `hello {"ovid":1,"box":"${boxB}"}\n${note}`;
+const asBoxB = `hello {"box":"${boxB}"}\n${note}`;
 const asClient = (name: string) =>
-  `hello {"ovid":1,"client":"${name}"}\nmail ${name} diary {"type":"note","by":"${name}"}\n`;
+  `hello {"client":"${name}"}\nmail ${name} diary {"type":"note","by":"${name}"}\n`;
 const request = (method: string) =>
   `${method} / HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`;
 

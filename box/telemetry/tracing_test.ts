@@ -37,7 +37,7 @@ function rig() {
       saw?.({ from: agentId(from), to: agentId(to), message, ...trace && { trace } }),
     join: (name: string, trace?: unknown, states?: boolean, proof?: Proof) =>
       tracing.admit(agentId(name), {
-        hello: JSON.parse(JSON.stringify({ ovid: 1, client: name, trace, states })),
+        hello: JSON.parse(JSON.stringify({ client: name, trace, states })),
         remote: here,
         ...proof,
       }),

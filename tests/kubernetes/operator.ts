@@ -44,15 +44,8 @@ export class Operator {
       .map(([heading]) => heading);
   }
 
-  /** The page's shell functions. Only the page of 0.6.0 has any, since its export writes no script. */
-  get #functions(): string {
-    return this.#blocks.get("Prepare")?.[0] ?? "";
-  }
-
   /** The page's way to run a command of Ovid in the cluster. */
-  get ovid(): string {
-    return this.#functions === "" ? "./shop-steps.sh ovid" : "ovid_shop";
-  }
+  readonly ovid = "./shop-steps.sh ovid";
 
   /** Gives the project today's program and page, or those of the sources in a folder. */
   install(sources?: string): void {
@@ -82,10 +75,8 @@ export class Operator {
   run(commands: string): Promise<string> {
     const log = resolve("logs/operator");
     Deno.writeTextFileSync(log, `\n${new Date().toISOString()}\n${commands}\n`, { append: true });
-    const lines = ['cd "$PROJECT"', this.#functions, `{\n${commands}\n} 2>&1 | tee -a "$LOG"`];
-    // The page of 0.6.0 lacks --no, which bin/npx demands.
-    const script = lines.join("\n").replaceAll(/npx (?=ovid )/g, "npx --no -- ");
-    return onHost(script, { PROJECT: this.project, LOG: log });
+    const lines = ['cd "$PROJECT"', `{\n${commands}\n} 2>&1 | tee -a "$LOG"`];
+    return onHost(lines.join("\n"), { PROJECT: this.project, LOG: log });
   }
 }
 

@@ -55,11 +55,4 @@ export const breaks: readonly Break[] = [{
     find: "report(flow, charge)",
     replace: "report(flow, Object(charge))",
   }],
-}, {
-  step: "Send a signal only once the start of its run is answered.",
-  edits: [{
-    files: "examples/workflows/approval/session.txt",
-    find: /^(.*"approve":)false(.*\n).*\n(.*),"wait":true(.*\n).*\n/gm,
-    replace: '$3$4run {"status":"running"}\n$1true$2run {"status":"running"}\n',
-  }],
 }];

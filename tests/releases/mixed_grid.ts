@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { fromFileUrl } from "@std/path";
-import { freePorts, ovid, ovidCommand, Running, Workspace } from "../e2e/shared/support.ts";
+import { freePorts, ovidCommand, Running, Workspace } from "../e2e/shared/support.ts";
 import { readFiles, writeFiles } from "./data_archive.ts";
 
 export class MixedGrid implements AsyncDisposable {
@@ -28,17 +28,19 @@ export class MixedGrid implements AsyncDisposable {
   /** Starts boxes, and waits until they are ready. */
   async start(boxes: readonly string[], build: "old" | "new"): Promise<void> {
     const cwd = this.project.path;
+    const sources = build === "old" ? this.release : undefined;
     for (const box of boxes) {
       const { command, args: line } = ovidCommand(
         ["box", "grid.json", box, "--supervised", ...this.#running.has(box) ? [] : ["--new"]],
-        build === "old" ? this.release : undefined,
+        sources,
       );
       this.#running.set(box, new Running([], { cwd, command, line }));
     }
     for (const box of boxes) {
       const args = ["status", "grid.json", box, "--ready", "--wait", "60000"];
-      const { code, stdout, stderr } = await ovid(args, { cwd });
-      assertEquals(code, 0, stdout + stderr + this.logs);
+      const { command, args: line } = ovidCommand(args, sources);
+      await using status = new Running([], { cwd, command, line });
+      assertEquals((await status.end()).code, 0, status.stdout + status.stderr + this.logs);
     }
   }
 

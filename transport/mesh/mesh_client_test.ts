@@ -6,7 +6,7 @@ import { SendQueueLimit } from "./backlog.ts";
 import { MemoryNetwork } from "../memory.ts";
 import { Rig, withRig } from "../../tests/rigs/mesh_rig.ts";
 
-const hello = 'hello {"ovid":1,"client":"c1"}\n';
+const hello = 'hello {"client":"c1"}\n';
 
 function rig(): Rig {
   return new Rig(["a", "b"], new MemoryNetwork());
@@ -49,7 +49,7 @@ Deno.test("Mesh: a client that speaks in another's name, broadcasts, or says hel
 Deno.test("Mesh: a client cannot become a box by a second hello", async () => {
   await withRig(rig(), async (rig) => {
     const a = await rig.start("a");
-    const raw = await rig.dial("a", `${hello}hello {"ovid":1,"box":"b"}\n`);
+    const raw = await rig.dial("a", `${hello}hello {"box":"b"}\n`);
     await rig.until("it is closed", () => raw.closed);
     assertEquals(
       raw.lines.at(-1),
@@ -64,7 +64,7 @@ Deno.test("Mesh: a box may turn a client away, and a silent connection is no cli
     await rig.start("a", { on: { clientCame: () => "not today" } });
     const raw = await rig.dial("a", hello);
     await rig.until("it is turned away", () => raw.closed);
-    const nameless = await rig.dial("a", 'hello {"ovid":1}\n');
+    const nameless = await rig.dial("a", "hello {}\n");
     await rig.until("it is closed", () => nameless.closed);
   });
 });
@@ -156,7 +156,7 @@ Deno.test("Mesh: a full box admits commands, and probes even after many commands
     await rig.start("a", { limits: { clientsMax: 1 } });
     let count = 0;
     const admits = async (fields = {}) => {
-      const said = JSON.stringify({ ovid: 1, client: `c${count++}`, ...fields });
+      const said = JSON.stringify({ client: `c${count++}`, ...fields });
       const raw = await rig.dial("a", `hello ${said}\n`);
       await rig.until("it is answered", () => raw.lines.length > 0);
       return !raw.lines[0]?.includes("refused");

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { type RawPeer, Rig, textMail, withRig } from "../../tests/rigs/mesh_rig.ts";
 import { MemoryNetwork } from "../memory.ts";
 import { parseFrame } from "../wire.ts";
-import { wireVersion } from "../wire_version.ts";
+import { previousRelease, wireVersion } from "../wire_version.ts";
 
 const withPair = (body: (rig: Rig) => Promise<void>) =>
   withRig(new Rig(["a", "b"], new MemoryNetwork()), body);
@@ -17,7 +17,7 @@ const refusalsTo = ({ lines }: RawPeer) =>
     .flatMap((frame) => frame.kind === "hello" ? frame.hello.refused ?? [] : []);
 
 const refusedHellos = {
-  "an Ovid before 0.6.0": { ovid: 1, grid: {} },
+  [`an Ovid before ${previousRelease}`]: { ovid: wireVersion - 2 },
   "an Ovid that is two or more releases newer": { ovid: wireVersion + 2 },
 };
 
@@ -81,8 +81,8 @@ Deno.test("two meshes that refuse each other keep one link, and each logs that o
     assertEquals(members.map(({ log, count }) => [log.length, count("refused")]), [[1, 1], [1, 1]]);
   }));
 
-Deno.test("Mesh links to the previous release, and to a program that says only its version", async () => {
-  for (const hello of [{ ovid: 1, grid: {}, remembersDisks: true }, { ovid: 1 }, {}]) {
+Deno.test("Mesh links to the previous release, and to a program that says no version", async () => {
+  for (const hello of [{ ovid: wireVersion - 1 }, {}]) {
     await withPair(async (rig) => {
       const a = await rig.start("a");
       await rig.dial("a", greeting("b", hello));

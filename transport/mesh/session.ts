@@ -13,13 +13,7 @@ import { type IdleClients, idleLine, idleRepeatMs } from "./idle_clients.ts";
 import { Link, type LinkLimits } from "./link.ts";
 import type { Connection } from "../transport.ts";
 import { formatFrame, type Frame, FrameReader, type NoFrame, type WireDialect } from "../wire.ts";
-import {
-  describeGap,
-  gapOfPeer,
-  gapOfVersion,
-  type ReleaseGap,
-  upgradeAdvice,
-} from "../wire_version.ts";
+import { describeGap, gapOfVersion, type ReleaseGap, upgradeAdvice } from "../wire_version.ts";
 
 /** What a peer understands: everything, or only what GoOvid does. */
 export type PeerKind = "ovid" | "foreign";
@@ -304,7 +298,7 @@ export class LinkSession {
       this.#hello = hello;
       this.link.identified(hello.lineBytes);
       this.#owner.greeted(this);
-      const gap = gapOfPeer(hello);
+      const gap = gapOfVersion(hello);
       if (gap !== undefined) return this.#park(gap);
     }
     this.#decide("ovid");

@@ -38,10 +38,9 @@ linuxTest(
     const linkPort = Number(second.split(":")[1]);
     const pid = target.process.pid;
 
-    const peer = () =>
-      visit(linkPort, `ping ${third}\nhello {"ovid":1,"box":"${third}"}\n`, "ping ");
+    const peer = () => visit(linkPort, `ping ${third}\nhello {"box":"${third}"}\n`, "ping ");
     let clients = 0;
-    const client = () => visit(linkPort, `hello {"ovid":1,"client":"c${clients++}"}\n`, "hello ");
+    const client = () => visit(linkPort, `hello {"client":"c${clients++}"}\n`, "hello ");
     const master = () => visit(masterPort, "alive\n", "alive ");
     const many = async (count: number) => {
       let linked = 0;

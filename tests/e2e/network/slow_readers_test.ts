@@ -58,7 +58,7 @@ linuxTest(
     await using other = new Running(["box", grid, first, "--master", String(otherPort)]);
     await eventually("both are linked", () => other.linksMade() > 0, 60_000);
     using deaf = await Deno.connect({ hostname: "127.0.0.1", port: Number(second.split(":")[1]) });
-    await say(deaf, `ping ${third}\nhello {"ovid":1,"box":"${third}"}\n`);
+    await say(deaf, `ping ${third}\nhello {"box":"${third}"}\n`);
     // It keeps sending, so that it counts as alive.
     const beating = setInterval(() => say(deaf, `ping ${third}\n`).catch(() => {}), 200);
     try {

@@ -120,7 +120,7 @@ Deno.test("a tracer that does not read does not slow the box, and is told how mu
     assertEquals(box.host.observer, undefined);
     const connection = await Deno.connect({ hostname: "127.0.0.1", port });
     using _closing = { [Symbol.dispose]: () => connection.close() };
-    const hello = 'hello {"ovid":1,"client":"slow","trace":{}}\n';
+    const hello = 'hello {"client":"slow","trace":{}}\n';
     await connection.write(new TextEncoder().encode(hello));
     await eventually("it is traced", () => box.host.observer !== undefined, waitMs);
     const client = box.addGuest(agentId("me"), () => {});

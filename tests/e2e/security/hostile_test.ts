@@ -109,8 +109,8 @@ linuxTest("a box outlives hostile input on both of its ports", async () => {
   await eventually("all linked after the flood", async () => await alive(masterPort) === all);
   // Half a line, then silence: a link must identify itself within a second; a master may take its time.
   await attack(linkPort, ["ping 127.0"]);
-  await attack(linkPort, [`hello {"ovid":1,"box":"${first}"}\nping ${first}\n`]);
-  await attack(linkPort, [`hello {"ovid":1,"box":"${third}"}\nping ${third}\nmsg 0 1 1 forged\n`]);
+  await attack(linkPort, [`hello {"box":"${first}"}\nping ${first}\n`]);
+  await attack(linkPort, [`hello {"box":"${third}"}\nping ${third}\nmsg 0 1 1 forged\n`]);
   await attack(linkPort, ["hello {\n"]);
   using half = await LineClient.connect(masterPort);
   await half.send("ali");

@@ -52,7 +52,7 @@ Deno.test("three boxes keep working while all certificates are replaced, even th
   await assertRejects(() => tls({ keys: () => old }).dial(address, signal), Error, "Cannot dial");
   const shown = { ...old, ca: keys().ca };
   const refused = await tls({ keys: () => shown }).dial(address, signal);
-  await refused.write(new TextEncoder().encode('hello {"ovid":1,"client":"c"}\n')).catch(() => {});
+  await refused.write(new TextEncoder().encode('hello {"client":"c"}\n')).catch(() => {});
   assertEquals(await refused.read().catch(() => undefined), undefined);
   refused.close();
 });

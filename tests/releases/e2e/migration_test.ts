@@ -7,7 +7,7 @@ import { DatabaseSync } from "node:sqlite";
 import { AgentClient } from "../../../client/mod.ts";
 import { pick, randomInteger, seededRandom } from "../../../core/random.ts";
 import { compareListed, matches, sumOf } from "../../../sim/checks/plain_list.ts";
-import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
+import { clientClassOf, hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
 import { ovidCommand, Running } from "../../e2e/shared/support.ts";
 import { testSeed } from "../../rigs/seed.ts";
 import { MixedGrid } from "../mixed_grid.ts";
@@ -21,7 +21,7 @@ class Tickets {
   #serial = 0;
   written = new Map();
 
-  constructor(readonly client) {}
+  constructor(public client) {}
 
   #draw() {
     const random = this.#random;
@@ -139,7 +139,8 @@ Deno.test(`a store of ${release} answers its lists while it is migrated`, {
     await using running = new Running([], { cwd, command, line });
     assertEquals((await running.end()).code, 0, running.stderr + grid.logs);
   }
-  await using client = new AgentClient({ agent: "tickets", boxes, deadlineMs: 120_000 });
+  const options = { agent: "tickets", boxes, deadlineMs: 120_000 };
+  await using client = new (await clientClassOf(release))(options);
   const tickets = new Tickets(client);
   async function checkAmongWrites() {
     for (const check of tickets.checks) {
@@ -175,6 +176,9 @@ Deno.test(`a store of ${release} answers its lists while it is migrated`, {
   await tickets.write();
   await grid.stop(boxes, "SIGKILL");
   assertEquals(migrationIn(cwd), "due");
+  await client.close();
+  await using todaysClient = new AgentClient(options);
+  tickets.client = todaysClient;
 
   await t.step("from the first answer on, and after a kill in the middle", async () => {
     const started = grid.start(boxes, "new");

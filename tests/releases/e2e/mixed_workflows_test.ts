@@ -6,7 +6,7 @@ import { AgentClient } from "../../../client/mod.ts";
 import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
-import { storedRuns } from "../workflows/stored_runs.ts";
+import { runsOf } from "../workflows/stored_runs.ts";
 
 /** Correct programs whose output depends neither on the time of day nor on the pace of their messages. */
 const names = [
@@ -22,7 +22,7 @@ const names = [
   "restartInTry",
   "caughtBug",
 ];
-const runs = Object.entries(storedRuns).filter(([name]) => names.includes(name));
+const runs = Object.entries(runsOf(latestRelease)).filter(([name]) => names.includes(name));
 
 /** Which box restarts with which build. The old boxes restart too, so that the first new box leads before it dies again. */
 const restarts = [[0, "new"], [1, "old"], [2, "old"], [0, "new"], [1, "new"], [2, "new"]] as const;
@@ -46,11 +46,7 @@ Deno.test({
 
     for (const [round, [index, build]] of restarts.entries()) {
       for (const [name, { before }] of runs) {
-        // Today's boxes refuse a signal before the start.
-        const messages = before.toSorted((a, b) =>
-          Number(b.type === "start") - Number(a.type === "start")
-        );
-        for (const message of messages) await client.ask({ ...message, key: `${name} ${round}` });
+        for (const message of before) await client.ask({ ...message, key: `${name} ${round}` });
       }
       const box = boxes[index] ?? "";
       await grid.stop([box], "SIGKILL");

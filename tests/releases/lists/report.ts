@@ -1,14 +1,14 @@
-// The workflow as it is before the upgrade, since the previous release cannot load one that lists.
-
 import { defineWorkflow } from "ovid";
 import { z } from "zod";
+import ticket from "./ticket.ts";
 
 export default defineWorkflow({
   type: "report",
-  input: z.object({}),
+  calls: { single: ticket, sharded: ticket },
+  input: z.object({ agent: z.enum(["single", "sharded"]), isSum: z.boolean() }),
   output: z.int(),
-  *run(flow) {
-    yield* flow.sleep(1);
-    return 0;
+  *run(flow, { agent, isSum }) {
+    if (isSum) return yield* flow.sum(agent, "cents");
+    return (yield* flow.list(agent, { where: { cents: 5 } })).entities.length;
   },
 });

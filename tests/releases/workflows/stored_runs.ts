@@ -49,7 +49,7 @@ function abandoned(program: string, effects: string[]): StoredRun {
 }
 
 /** The runs as release 0.1.0 has stored them. */
-export const storedRuns: StoredRuns = {
+const storedRuns: StoredRuns = {
   done: {
     before: [start("done")],
     status: "done",
@@ -259,7 +259,24 @@ const changedInFormat5: StoredRuns = {
   },
 };
 
-/** The runs of a release, given its commit or the name of one of its archives. */
+const { earlySignal: _, ...startedRuns } = storedRuns;
+
+/** In format 8, a signal needs a run that has started, and a second cancel does nothing. */
+const runsOfFormat8: StoredRuns = {
+  ...startedRuns,
+  ...Object.fromEntries(
+    Object.entries(changedInFormat5)
+      .filter(([key]) => key !== "ignoredSecondCancel" && key !== "cancelInUndo"),
+  ),
+  keptSignals: {
+    before: [start("keptSignals"), note("a"), note("b"), note("never taken")],
+    after: [win],
+    end: "won,a,b",
+  },
+};
+
+/** The runs of a release, given its version or the name of one of its archives. */
 export function runsOf(name: string): StoredRuns {
-  return name.startsWith("0.1.0") ? storedRuns : { ...storedRuns, ...changedInFormat5 };
+  if (name.startsWith("0.1.0")) return storedRuns;
+  return /^0\.[2-6]\.0/.test(name) ? { ...storedRuns, ...changedInFormat5 } : runsOfFormat8;
 }

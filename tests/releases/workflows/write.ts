@@ -27,9 +27,13 @@ import { runsOf } from "./stored_runs.ts";
 
 const [release = "", given = "", ...wanted] = Deno.args;
 const source = resolve(given);
-const library = await import(toFileUrl(join(source, "client/mod.ts")).href);
+const load = (path: string) => import(toFileUrl(join(source, path)).href);
+const library = await load("client/mod.ts");
+const { loadGrid } = await load("box/mod.ts");
+const { makeSecret, withGridSecret } = await load("admin/keys/secret.ts");
+const { tcp } = await load("transport/tcp.ts");
 const file = "grid.json";
-/** Only an operator may repair a run. */
+/** Only an operator may repair a run, and needs the grid's secret for that. */
 const operator = { name: "test", sendsAll: false };
 const starts = [writtenAt + hourMs, unblockedAt + hourMs] as const;
 
@@ -94,16 +98,19 @@ async function write(name: string): Promise<void> {
   await using released = new ReleasedBoxes(source, writtenAt);
   await using stack = new AsyncDisposableStack();
   const [{ folder }, grid, clients] = [released, gridOf(boxes), new Map<string, AgentClient>()];
+  writeFiles(folder, readFiles(fromFileUrl(new URL("project", import.meta.url))));
+  Deno.writeTextFileSync(join(folder, file), JSON.stringify({ agents: grid }, null, 2));
+  const loaded = await loadGrid(join(folder, file));
+  makeSecret(loaded.grid);
+  const options = { operator, transport: withGridSecret(tcp, loaded.grid), deadlineMs: 60_000 };
   const connect = (agent: string, at = boxes): AgentClient =>
-    stack.use(new library.AgentClient({ agent, boxes: at, operator, deadlineMs: 60_000 }));
+    stack.use(new library.AgentClient({ agent, boxes: at, ...options }));
   const service: Service = {
     folder,
     runs: runsOf(release),
     repairs: repairsOf(release),
     clientOf: (agent) => clients.getOrInsertComputed(agent, connect),
   };
-  writeFiles(folder, readFiles(fromFileUrl(new URL("project", import.meta.url))));
-  Deno.writeTextFileSync(join(folder, file), JSON.stringify({ agents: grid }, null, 2));
 
   released.start(file, boxes, "--new");
   await send(service, 1);
