@@ -1,5 +1,6 @@
 // The program: reads the subcommand, runs it, and ends the process.
 
+import { installPureGuards } from "../box/isolation/pure_guards.ts";
 import { systemHas } from "../box/system.ts";
 import { redactSpans } from "../box/telemetry/spans/redact_spans.ts";
 import { inColumns } from "../core/text/wording.ts";
@@ -70,6 +71,7 @@ function goOvidArgs(args: readonly string[]): string[] {
 async function run(name: string, args: readonly string[]): Promise<number> {
   const entry = commands.find((each) => each.name === name);
   if (entry === undefined) throw new UsageError(unknownWord(`command ${name}`, name, commands));
+  installPureGuards();
   const command = await entry.load();
   const call = parseCall(command, args);
   if (call !== undefined) return await command.run(call);

@@ -1,6 +1,7 @@
 // The index of an agent with `keyedBy`: a few fields of each entity, by which a list finds it.
 
 import { ownValue } from "../data/record.ts";
+import { callPure } from "../pure_code.ts";
 import { isWorkflow } from "./is_workflow.ts";
 import { pureCall, withinLimit } from "./time_limit.ts";
 import { isPlainObject } from "../data/data.ts";
@@ -109,11 +110,15 @@ function validateArrays(arrays: readonly [string, unknown[]][], key: string): st
 
 /** @throws {Error} if `index` throws for this state, or returns what no index can hold. */
 export function indexFieldsOf(agent: IndexedAgent, durable: unknown, key?: string): IndexedFields {
-  if (agent.index && isOwnIndex(agent)) return agent.index(durable);
+  const { index, derived } = agent;
+  if (index === undefined) return {};
+  // A workflow puts only its author's function under the rule of pure code, since its input schema may read the clock.
+  const isOfRun = isWorkflow(agent);
+  if (isOfRun && derived?.inputIndexSource === undefined) return index(durable);
   const fields = withinLimit(
     agent,
     pureCall("index", key),
-    () => agent.index ? agent.index(durable) : {},
+    () => isOfRun ? index(durable) : callPure("index", index, agent, durable),
   );
   const problem = validateFields(agent, fields, key);
   if (problem === undefined) return fields;

@@ -1,5 +1,6 @@
 // The text of an entity that a list can search, as the option `search` of an agent gives it.
 
+import { callPure } from "../pure_code.ts";
 import { pureCall, withinLimit } from "./time_limit.ts";
 
 /**
@@ -39,7 +40,7 @@ export function checkSearch(agent: SearchedAgent, durable: unknown, key?: string
   const text = withinLimit(
     agent,
     pureCall("search", key),
-    () => agent.search ? agent.search(durable) : "",
+    () => agent.search ? callPure("search", agent.search, agent, durable) : "",
   );
   const problem = validateText(text);
   if (problem === undefined) return text;

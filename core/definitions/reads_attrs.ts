@@ -19,7 +19,7 @@ export function readsAttrs(definition: AgentDefinition): boolean {
 function hasParameter(code: AnyFunction | undefined, index: number): boolean {
   if (typeof code !== "function") return false;
   if (code.length > index) return true;
-  const source = Function.prototype.toString.call(code);
+  const source = String(code);
   const parameters = splitTokens(splitFunction(tokensOf(source)).parameters, ",");
   return parameters.length > index || parameters.some(([first]) => first === "...") ||
     (!source.includes("=>") && /\barguments\b/.test(source));

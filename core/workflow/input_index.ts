@@ -7,6 +7,7 @@ import { isPlainObject } from "../data/data.ts";
 import { isObject } from "../data/record.ts";
 import { weakField } from "../data/weak_field.ts";
 import { literalFieldsOf } from "../definitions/index_code.ts";
+import { callPure } from "../pure_code.ts";
 import { describeIssues } from "../schema/schema.ts";
 import type { Workflow } from "./flow.ts";
 import type { Run, RunBeginning } from "./run.ts";
@@ -42,7 +43,7 @@ function fieldsOfInput(
   if (!verdict.ok) {
     throw new TypeError(`The schema refuses the stored input: ${describeIssues(verdict.issues)}`);
   }
-  const fields = workflow.index?.(verdict.value);
+  const fields = workflow.index && callPure("index", workflow.index, workflow, verdict.value);
   const cannot = "Cannot use the result of index()";
   if (!isObject(fields) || !isPlainObject(fields)) {
     throw new TypeError(`${cannot}: found no object, expected one such as { user }`);

@@ -14,7 +14,7 @@ import {
 import type { SeedTrial } from "./guide.ts";
 import type { Scenario } from "./scenario.ts";
 import { muted } from "../world/ambient.ts";
-import { stackBelow } from "../world/call_site.ts";
+import { stackBelow } from "../../core/call_site.ts";
 import { RunFailure } from "../world/failure.ts";
 import {
   type MachineTraits,

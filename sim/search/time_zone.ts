@@ -4,7 +4,7 @@
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { isInHandlers } from "../../core/in_handlers.ts";
-import { packageCalling } from "../world/call_site.ts";
+import { packageCalling } from "../../core/call_site.ts";
 import type { PackageRead } from "../world/simulated_machine.ts";
 
 // deno-lint-ignore ovid/virtual -- The real time zone is what must change.

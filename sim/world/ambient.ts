@@ -6,7 +6,8 @@
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { asHandler, isInHandlers, outsideHandlers } from "../../core/in_handlers.ts";
-import { packageCalling } from "./call_site.ts";
+import { describeImpureCall, impureFunctions } from "../../core/pure_code.ts";
+import { packageCalling } from "../../core/call_site.ts";
 import { readMachine } from "./simulated_machine.ts";
 import { type Real, type Substitute, substitutes, withLocaleAt } from "./substitutes.ts";
 
@@ -62,17 +63,14 @@ const timer = { handler: "ctx.setTimer()", client: "client.sleep()" };
 const mail = { handler: "messages to a program outside the grid", client: "a stand-in" };
 const file = { handler: "attrs or the file device", client: "a stand-in" };
 const locale = { handler: 'a locale such as "en"', client: 'a locale such as "en"' };
+const readings = { chance, clock, timeOfDay };
 
 /** `rest` stands for all functions of an owner that are not listed before. */
 type Names = readonly string[] | "rest";
 
 /** The guarded functions by their owner, and what to use instead. */
 const forbidden: readonly (readonly [owner: string, names: Names, instead: Advice])[] = [
-  ["Math", ["random"], chance],
-  ["crypto", ["getRandomValues", "randomUUID"], chance],
-  ["Date", ["now"], timeOfDay],
-  ["performance", ["now"], clock],
-  ["process", ["hrtime", "uptime"], clock],
+  ...impureFunctions.map(([owner, names, reading]) => [owner, names, readings[reading]] as const),
   ["Temporal.Now", "rest", timeOfDay],
   ["AbortSignal", ["timeout"], timer],
   ["", ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"], timer],
@@ -210,7 +208,11 @@ function refusing(what: string, instead: Advice, { isFine, substitute }: Excepti
       };
       return known.answer(readMachine(read), args, real);
     }
-    const error = new AmbientError(`a handler must use ${instead.handler} instead of ${call}`);
+    // Pure code has no `ctx`.
+    const impure = Object.values(readings).includes(instead) ? describeImpureCall(call) : undefined;
+    const error = new AmbientError(
+      impure ?? `a handler must use ${instead.handler} instead of ${call}`,
+    );
     error.forClient = `a scripted client must use ${instead.client} instead of ${call}`;
     refusal ??= error;
     throw error;

@@ -4,7 +4,7 @@
 // values.
 
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
-import type { PackageCall } from "./call_site.ts";
+import type { PackageCall } from "../../core/call_site.ts";
 import { firstWallMs } from "./clock.ts";
 
 /** What differs between computers, and between two moments on one. */

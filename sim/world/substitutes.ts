@@ -71,6 +71,7 @@ export const substitutes: ReadonlyMap<string, Substitute> = new Map([
   ["performance.now()", ofClock(({ uptimeMs }) => uptimeMs())],
   ["process.uptime()", ofClock(({ uptimeMs }) => uptimeMs() / 1000)],
   ["process.hrtime()", hrtime],
+  ["process.hrtime.bigint()", ofClock(({ uptimeMs }) => BigInt(Math.round(uptimeMs() * 1e6)))],
   ["Temporal.Now.instant()", ofClock(({ wallNow }) => instantAt(wallNow()))],
   ["Temporal.Now.zonedDateTimeISO()", zoned()],
   ["Temporal.Now.plainDateTimeISO()", zoned("toPlainDateTime")],

@@ -4,6 +4,7 @@
 // hits the caller. The timeout of node:vm does that in Deno 2.9.5, if the time ends just as the function returns.
 
 import type { Session } from "node:inspector";
+import { endPureCode } from "../../../core/pure_code.ts";
 import { endGeneratorWatch } from "../../../core/workflow/generators.ts";
 
 const slot = "ovid.limited";
@@ -38,7 +39,9 @@ export function runFor<T>(
   });
   evaluate(`globalThis[Symbol.for("${slot}")]()`, ms);
   Reflect.set(globalThis, Symbol.for(slot), undefined);
-  if (outcome === undefined) endGeneratorWatch();
-  else if ("error" in outcome) throw outcome.error;
+  if (outcome === undefined) {
+    endGeneratorWatch();
+    endPureCode();
+  } else if ("error" in outcome) throw outcome.error;
   return outcome;
 }
