@@ -5,17 +5,14 @@ import { readStatus } from "./ask_status.ts";
 
 Deno.test("readStatus() gives the whole of a status that is too long to be sent in both forms", () => {
   const { box, status } = answerOf("b", { agents: [running("it", {}, { text: "x".repeat(2e6) })] });
-  const sent = forClient(status, { report: true, statuses: false });
+  const sent = forClient(status);
   assertEquals(sent.statuses, []);
   assertEquals(readStatus(box, sent), { box, status });
-  // A command of 0.6.0 reads `statuses` if it gets no report.
-  const flat = forClient(status, { report: true });
-  assertEquals(["report" in flat, flat.statuses], [false, status.statuses]);
 });
 
 Deno.test("readStatus() takes a status without a report for a fault", () => {
   const { box, status } = answerOf("b");
-  const answer = readStatus(box, forClient(status, {}));
+  const answer = readStatus(box, { ...status, report: undefined });
   assert("fault" in answer);
-  assertStringIncludes(answer.fault, "it runs an Ovid before 0.7.0");
+  assertStringIncludes(answer.fault, "lacks fields");
 });

@@ -60,7 +60,7 @@ Deno.test("differingModules() lets an export lack a file of types", async () => 
   );
 });
 
-Deno.test("differingModules() compares the hash that a box of 0.6.0 computes", async () => {
+Deno.test("differingModules() compares the hash that a box of the previous release computes", async () => {
   const plugin = 'import "./a.ts"; import "./b.js"; import "../c.ts"';
   const ours = await hashesOf(plugin, { "agents/a.ts": "1", "agents/b.ts": "2", "c.ts": "3" });
   for (const [text, differing] of [["1", []], ["100", ["till"]]]) {

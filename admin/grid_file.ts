@@ -80,7 +80,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox">, OfLoa
   readonly skipped?: Set<string> | undefined;
   /** The text of the file, which is then not read. */
   readonly text?: string | undefined;
-  /** Whether the text may be one that a box of an earlier release has taken. */
+  /** Whether `text` is one that a box has stored. */
   readonly isStored?: boolean | undefined;
 }
 

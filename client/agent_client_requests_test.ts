@@ -224,7 +224,6 @@ Deno.test("errorOfFailure() is certain only if no copy of a request can have tak
     [
       "invalid",
       "keyReused",
-      "keysFull",
       "clockAhead",
       "tooOld",
       "later",
@@ -236,7 +235,7 @@ Deno.test("errorOfFailure() is certain only if no copy of a request can have tak
     ) =>
       errorOfFailure("till", { type: "add", kind: "request", sent }, { type: "", code }).certain
     );
-  assertEquals(certainOf(1), ["invalid", "keyReused", "keysFull", "clockAhead"]);
+  assertEquals(certainOf(1), ["invalid", "keyReused", "clockAhead"]);
   assertEquals(certainOf(2), ["keyReused"]);
 });
 

@@ -1,6 +1,6 @@
 // How calls wait for a lock: in turn within one client, and for ever unless they have a limit.
 
-import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { Place } from "../tests/gobby/place.ts";
 import { TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { isTaken } from "./gobby_error.ts";
@@ -126,7 +126,6 @@ virtualTimeTest("close() is not the reason of a lock that is being released", as
 virtualTimeTest("a release first aborts its own signal", async (clock) => {
   await using place = await new Place(clock).start();
   await using gobby = place.client();
-  assertThrows(() => place.client({ abortOnRelease: true } as object), TypeError, "always aborts");
   for (
     const held of [await gobby.lock("l"), await gobby.elect("e"), await gobby.semaphore("s", 1)]
   ) {

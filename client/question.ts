@@ -11,7 +11,6 @@ import { type OpenReport, withReport } from "../core/messages/open_report.ts";
 import type { Served } from "../core/contract/definition.ts";
 import { requestField } from "../core/contract/tags.ts";
 import type { ErrorOf } from "../core/messages/list_calls.ts";
-import { explainNewOptions } from "../core/messages/new_list_options.ts";
 import type { LaneQuestion } from "./lane.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import { inspections, isInspection } from "../core/messages/inspection.ts";
@@ -148,7 +147,7 @@ export function errorOfFailure(
   // earlier call with that key may have taken effect.
   const mayBeRepetition = code === "forbidden" && question.idempotencyKey !== undefined;
   const error = new OperationError(certain && !mayBeRepetition, why, code, field);
-  if (isRefusal(failure.code)) error.reasons.refusal = explainNewOptions(String(failure.why));
+  if (isRefusal(failure.code)) error.reasons.refusal = String(failure.why);
   return error;
 }
 

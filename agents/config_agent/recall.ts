@@ -93,8 +93,6 @@ export function onReport(
   const number = numberOf(state.durable);
   // A box that is further sends its change first.
   if (!abstains(state) || box === undefined || numberOf(report) > number) return;
-  // A box of release 0.6.0 reports no ballots, so wait for the end of its agreement.
-  if (report.pending !== undefined && report.promised === undefined) return;
   state.recalled.set(box, { number, promised: report.promised, vote: report.vote });
   if (awaitedBy(state, ctx).length === 0) recall(state, ctx);
 }

@@ -18,23 +18,22 @@ class Declined extends NonRetryableError {
   override name = "Declined";
 }
 
-const throwing = (error: Error, recover: boolean) =>
+const throwing = (error: Error) =>
   defineWorkflow({
     type: "flow",
     input: z.null(),
     output: z.null(),
-    recover,
     // deno-lint-ignore require-yield
     *run() {
       throw error;
     },
   });
 
-const shipping = throwing(new PostgresError("1 Elm St"), false);
+const shipping = throwing(new StepFailedError("ship", "1 Elm St", { name: "PostgresError" }));
 
 /** The status of a run that throws this, and whether `status` and a list show the error's text. */
-function seenOf(error: Error, recover: boolean) {
-  const flow = throwing(error, recover);
+function seenOf(error: Error) {
+  const flow = throwing(error);
   const box = "127.0.0.1:1";
   const web = { type: "gateway", box, attrs: { port: 80, expose: ["it"], list: ["it"] } };
   const { grid } = parseGrid(JSON.stringify({ it: { type: "flow", box }, web }), "grid.json");
@@ -58,21 +57,20 @@ function seenOf(error: Error, recover: boolean) {
 }
 
 Deno.test("a gateway shows the error of a run only if the code has failed on purpose", () => {
-  assertEquals(seenOf(new SyntaxError("1 Elm St"), true), ["stuck", false]);
+  assertEquals(seenOf(new SyntaxError("1 Elm St")), ["stuck", false]);
   const ofActivity = (name: string) => new StepFailedError("ship", "1 Elm St", { name });
-  assertEquals(seenOf(ofActivity("TypeError"), false), ["failed", false]);
-  assertEquals(seenOf(ofActivity("Error"), true), ["failed", false]);
-  assertEquals(seenOf(ofActivity("NonRetryableError"), true), ["failed", true]);
-  assertEquals(seenOf(new NonRetryableError("1 Elm St"), true), ["failed", true]);
-  assertEquals(seenOf(new Error("1 Elm St"), false), ["failed", true]);
-  assertEquals(seenOf(new PostgresError("1 Elm St"), false), ["failed", false]);
-  assertEquals(seenOf(new Declined("1 Elm St"), true), ["failed", true]);
+  assertEquals(seenOf(ofActivity("TypeError")), ["failed", false]);
+  assertEquals(seenOf(ofActivity("Error")), ["failed", false]);
+  assertEquals(seenOf(ofActivity("NonRetryableError")), ["failed", true]);
+  assertEquals(seenOf(new NonRetryableError("1 Elm St")), ["failed", true]);
+  assertEquals(seenOf(new Error("1 Elm St")), ["stuck", false]);
+  assertEquals(seenOf(new Declined("1 Elm St")), ["failed", true]);
 });
 
 Deno.test("a gateway shows the error of an activity only if that is a NonRetryableError", () => {
   const isShown = (thrown: unknown) => {
     const { error, cause } = outcomeOfThrow(thrown, shipping);
-    return seenOf(new StepFailedError("ship", error, cause), true)[1];
+    return seenOf(new StepFailedError("ship", error, cause))[1];
   };
   const forbidden = Object.assign(new Error("1 Elm St"), { code: "forbidden" });
   const accidents = [new PostgresError("1 Elm St"), forbidden, "1 Elm St", { row: "1 Elm St" }];

@@ -16,7 +16,7 @@ import {
   type ListQuery,
 } from "../../core/messages/list_steps.ts";
 import { errorAnswer, type GatewayAnswer } from "../http/answer.ts";
-import { type RecoveryPolicy, shownAnswer, shownFailure } from "./hidden_errors.ts";
+import { shownAnswer, shownFailure } from "./hidden_errors.ts";
 
 /** A page ends early once it has roughly this many characters, since the gateway holds it in memory. */
 export const pageLengthMax = 2 << 20;
@@ -25,7 +25,7 @@ type Entity = Results["ovid.list"]["items"][number];
 
 interface OpenList {
   readonly type: "ovid.list";
-  readonly runs: RecoveryPolicy;
+  readonly isOfWorkflow: boolean;
   readonly progress: ListProgress<ListQuery, Entity>;
   /** The rough length of the page so far. */
   length: number;
@@ -50,9 +50,9 @@ export type Listing = OpenList | OpenCount;
 export function beginListing(
   type: Listing["type"],
   options: ListQuery & { readonly field?: string; readonly sum?: string },
-  runs?: RecoveryPolicy,
+  isOfWorkflow = false,
 ): Listing {
-  if (type === "ovid.list") return { type, runs, progress: beginList(options), length: 0 };
+  if (type === "ovid.list") return { type, isOfWorkflow, progress: beginList(options), length: 0 };
   const { field, limit, ...filter } = options;
   return {
     type,
@@ -92,7 +92,7 @@ export function partialAnswer(listing: Listing | undefined): GatewayAnswer | und
 }
 
 function pageAnswer(
-  { runs, progress: { query, question, page }, lost }: OpenList,
+  { isOfWorkflow, progress: { query, question, page }, lost }: OpenList,
 ): GatewayAnswer {
   const { items, next } = page;
   const failed = (question && lost ? [...page.failed ?? [], ...lost] : page.failed)?.map(
@@ -106,7 +106,7 @@ function pageAnswer(
   const entities = items.map((item) =>
     item.answer === undefined
       ? item
-      : { ...item, answer: shownAnswer(item.answer as AnyMessage, runs) }
+      : { ...item, answer: shownAnswer(item.answer as AnyMessage, isOfWorkflow) }
   );
   return { status: 200, body: JSON.stringify({ entities, failed, next }) };
 }

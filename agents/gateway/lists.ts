@@ -25,7 +25,7 @@ import { quote } from "../../core/text/wording.ts";
 import { errorAnswer, type GatewayAnswer, notFound, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";
-import { runsOf } from "./hidden_errors.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { beginListing, nextMessageOf } from "./listing.ts";
 import { invalid, pathOf, type RouteTarget, targetOf } from "./routes.ts";
 import type { GatewayContext, GatewayQuestion } from "./state.ts";
@@ -235,7 +235,7 @@ function questionOfOptions(
   if (problem !== undefined) return invalid(source, problem.why, problem.field);
   const { field, ...others } = options;
   const query = operation === "sum" ? { ...others, sum: String(field) } : options;
-  const listing = beginListing(type, query, runsOf(definition));
+  const listing = beginListing(type, query, isWorkflow(definition));
   const exposed = { type, kind: "query", answer: resultType } as const;
   return { agent, exposed, fields: nextMessageOf(listing), listing };
 }

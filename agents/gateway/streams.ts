@@ -365,7 +365,7 @@ function unlistedAnswer(agent: AgentId): GatewayAnswer {
 }
 
 function lateAnswer(agent: AgentId): GatewayAnswer {
-  const why = "it is down or cut off, or its box runs a version of Ovid without events";
+  const why = "it is down or cut off";
   const error = `${agent} has not answered the subscription in time: ${why}`;
   return errorAnswer(503, error, true, { code: "timeout" });
 }

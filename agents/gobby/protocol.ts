@@ -14,14 +14,6 @@ import { answerShapes, clientName, moreOperations } from "./service_operation.ts
 const count = z.int().nonnegative();
 const client = clientName;
 
-/**
- * Which results today's client understands; it says so in each request. Without it, a server of 0.6.0
- * sends some answers twice.
- */
-export const clientVersion = 1;
-
-const version = count.optional();
-
 /** A server's answer to a request. */
 export const replyOutcome = answerVariants("kind", {
   ...answerShapes,
@@ -74,7 +66,6 @@ const clientProtocol = {
     client,
     seat: count,
     request: count,
-    version,
     operation: gobbyOperation,
     more: moreOperations,
   }),
@@ -106,7 +97,7 @@ const clientProtocol = {
     events: z.array(gobbyEvent),
   }),
   /** A read that any server may answer, from its own replica's copy. */
-  staleRead: z.object({ client, number: count, operation: gobbyOperation, version }),
+  staleRead: z.object({ client, number: count, operation: gobbyOperation }),
   /** `ageMs` is the maximum age of the state that was read; both are null if the server cannot tell. */
   staleReply: z.object({
     client,

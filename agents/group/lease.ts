@@ -38,8 +38,8 @@ export function leaseStamp(step: GroupStep): Stamp {
 
 /**
  * The duration of a promise that does not state one. For a plain state machine this is the local
- * `leaseMs`, so all of its replicas must have the same value. Without one it is the default of
- * release 0.6.0, whose promises a replica must keep when it restarts with today's code.
+ * `leaseMs`, so all of its replicas must have the same value. Otherwise it is a constant,
+ * for which no `lease` record is stored.
  */
 function usualMs({ machine, ctx }: GroupStep): number {
   return (machine.journal === undefined ? ctx.attrs.leaseMs : undefined) ?? replicaTimes.leaseMs;

@@ -25,7 +25,7 @@ export function takeRoundsReport(
 
 /**
  * Whether rounds can succeed. Otherwise reads go through the log. One member that does not answer
- * them, such as one of release 0.6.0, is enough: the next failure may make the quorum need it.
+ * them, as when its grid still has `leaseMs`, is enough: the next failure may make the quorum need it.
  */
 export function mayConfirm(step: GroupStep): boolean {
   const { answers } = step.state.rounds;

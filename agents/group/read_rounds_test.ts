@@ -63,7 +63,7 @@ Deno.test("rounds: a leader that leaves its view fails the waiting reads", () =>
   assertEquals(sent(), ["failed 1"]);
 });
 
-Deno.test("rounds: none is sent while a member, such as one of release 0.6.0, answers none", () => {
+Deno.test("rounds: none is sent while a member answers none", () => {
   assertEquals(primary(["r4"]).read(1), ["failed 1"]);
 });
 
@@ -74,7 +74,7 @@ Deno.test("rounds: a member echoes until it votes for a later view", () => {
     return sent();
   };
   assertEquals(ask(), ["readRoundOk 7"]);
-  // After a start, a replica keeps the lease that it may have promised under release 0.6.0.
+  // After a start, a replica keeps the lease that it may have promised before.
   const vote = () => agent.deliver("r1", { type: "startViewChange", epoch: 0, view: 1 });
   vote();
   assertEquals(ask(), ["readRoundOk 7"]);

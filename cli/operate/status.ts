@@ -101,8 +101,7 @@ DATA is the size of its journal and stores, and FREE is the room that is left on
   async run(call) {
     const [path = "", one] = call.operands;
     const isProbe = call.has("live") || call.has("ready");
-    // A probe judges one box, which may be of the previous release. So it takes any text that a box may run.
-    const options = { ...readGridOptions(call), runPlugins: false, isStored: isProbe };
+    const options = { ...readGridOptions(call), runPlugins: false };
     const { grid, problems, source } = await inspectGrid(path, options);
     if (grid === undefined) throw refused("ask", path, problems);
     // A box that is taken out of the file must pass its probes until the change has ended.

@@ -1,7 +1,7 @@
 // `ovid agents`: lists the agent types, or describes one of them in full, from their definitions.
 
 import { builtIns } from "../../agents/registry.ts";
-import { type ActivityDeclaration, defaultsOf } from "../../core/contract/activity.ts";
+import { type ActivityDeclaration, activityDefaults } from "../../core/contract/activity.ts";
 import { inColumns } from "../../core/text/wording.ts";
 import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import {
@@ -108,7 +108,7 @@ function describe({ name, definition, file }: KnownAgent): string {
   section(
     "Activities",
     Object.entries(definition.activities ?? {}).flatMap(([name, declared]) =>
-      describeActivity(name, { ...defaultsOf(definition), ...declared })
+      describeActivity(name, { ...activityDefaults, ...declared })
     ),
   );
   section("Timers", timers);
@@ -182,7 +182,7 @@ function asJson({ name, definition, file }: KnownAgent) {
     activities: mapValues(definition.activities ?? {}, ({ input, output, ...options }) => ({
       input: jsonOf(input),
       output: jsonOf(output),
-      ...defaultsOf(definition),
+      ...activityDefaults,
       ...options,
       ...options.queue && { queue: { concurrency: options.queue.concurrency ?? 1 } },
     })),

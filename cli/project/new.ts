@@ -195,7 +195,6 @@ servers of a chatroom, in any language; with --agents, they write agents, and si
 Existing files are never overwritten: exit code 2.`,
   words: [...writers.keys()],
   operands: [2, 2],
-  removedFlags: { typed: "Remove it, since typed messages are the default" },
   alternatives: [["text", "agents"]],
   flags: {
     "--add": "Add the service to the project that is here, in place of writing a new project",

@@ -70,8 +70,6 @@ export interface Command {
   readonly flags: Flags;
   /** Other spellings of flags, such as a single letter. */
   readonly aliases?: Readonly<Record<string, string>>;
-  /** The upgrade step for each flag that only the previous release has. */
-  readonly removedFlags?: Readonly<Record<string, string>>;
   /** The examples, keyed by their command lines. A plain string is an example's description. */
   readonly examples: Readonly<Record<string, string | CommandExample>>;
   /** The words that shell completion offers for the first operand, besides paths. */
@@ -206,7 +204,7 @@ export function parseCall(command: Usage, args: readonly string[]): ParsedArgume
   const [own] = flagsOf(spelled).filter((arg) =>
     /^(--_(=|$)|-[^-])/s.test(arg) && !Object.hasOwn(aliases, arg.slice(1))
   );
-  if (own !== undefined) throw unknownFlag(command, own, flags);
+  if (own !== undefined) throw unknownFlag(own, flags);
   const valued = flags.filter((flag) => flag.value !== undefined).map((flag) => flag.name);
   const collected = parseArgs(spelled, {
     boolean: flags.filter((flag) => flag.value === undefined).map((flag) => flag.name),
@@ -221,7 +219,7 @@ export function parseCall(command: Usage, args: readonly string[]): ParsedArgume
   });
   if (collected.help === true) return undefined;
   const [first] = unknown;
-  if (first !== undefined) throw unknownFlag(command, first, flags);
+  if (first !== undefined) throw unknownFlag(first, flags);
   const parsed: Record<string, unknown> = { ...collected };
   for (const flag of valued.filter((flag) => !command.repeatable?.includes(flag))) {
     parsed[flag] = soleValue(command, flag, [parsed[flag] ?? []].flat().map(String));
@@ -310,19 +308,12 @@ export function readSeed(text: string): bigint {
   return givenByUser(() => parseSeed(text));
 }
 
-function unknownFlag(
-  { removedFlags = {} }: Usage,
-  arg: string,
-  flags: readonly Flag[],
-): UsageError {
+function unknownFlag(arg: string, flags: readonly Flag[]): UsageError {
   // No flag begins with a digit: this is a value, such as a negative number.
   if (/^-[\d.]/.test(arg)) {
     return new UsageError(`Unknown flag ${arg}. If it is a value, put -- before it`);
   }
   const name = arg.replace(/^-+/, "").replace(/=.*/s, "");
-  if (Object.hasOwn(removedFlags, name)) {
-    return new UsageError(`The flag --${name} is gone. ${removedFlags[name]}`);
-  }
   const shown = flags.filter(({ doc }) => doc !== "");
   return new UsageError(unknownWord(`flag ${arg}`, name, shown, [], "--"));
 }

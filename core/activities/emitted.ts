@@ -40,8 +40,6 @@ export interface Emitter {
   readonly requests?: Readonly<Record<string, string>> | undefined;
   /** The schemas of its activities. */
   readonly activities?: ActivityDeclarations;
-  /** Its option `recover`, on which the defaults of its activities depend. */
-  readonly recover?: boolean;
 }
 
 /**

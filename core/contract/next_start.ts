@@ -1,10 +1,7 @@
 // Pending work that only other code or another grid can help has no time for its retry. The host
 // retries it once after each start of its agent, and after each change of the grid.
 
-/**
- * The stored due time of such work. A box of 0.6.0 takes it for a backoff that a wrong clock has
- * set, and retries at once.
- */
+/** The stored due time of such work. */
 export const atNextStart = Number.MAX_SAFE_INTEGER;
 
 export const awaitsNextStart = (

@@ -5,7 +5,7 @@ import { withDerived } from "../contract/own_parts.ts";
 
 type SafeDefaults = Pick<
   AgentDefinition,
-  "derived" | "strict" | "recover" | "unknownFields" | "index"
+  "derived" | "strict" | "unknownFields" | "index"
 >;
 
 /**
@@ -13,11 +13,10 @@ type SafeDefaults = Pick<
  * service which spreads its definition still gets the defaults of a service.
  */
 export function safeDefaultsOf(definition: AgentDefinition): SafeDefaults {
-  const { requests, queries, strict, recover = true, unknownFields = "drop" } = definition;
+  const { requests, queries, strict, unknownFields = "drop" } = definition;
   const isService = Object.keys({ ...requests, ...queries }).length > 0;
   return {
     ...definition.derived?.isService !== isService && withDerived(definition, { isService }),
-    recover,
     ...isService && strict === undefined && { strict: true },
     // A service that sets `strict: false` to send plain messages must not leak fields for that.
     ...(isService || strict) && { unknownFields },

@@ -1,4 +1,4 @@
-import { assertEquals, assertStrictEquals } from "@std/assert";
+import { assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { rig } from "../../sim/rig/rig.ts";
 import { noFields } from "../schema/schema.ts";
@@ -17,11 +17,10 @@ const rulesOf = (definition: AgentDefinition) => ({
   isService: definition.derived?.isService,
   isStrict: definition.strict === true,
   drops: definition.unknownFields === "drop",
-  recovers: definition.recover,
 });
 
-const ofService = { isService: true, isStrict: true, drops: true, recovers: true };
-const ofOthers = { isService: false, isStrict: false, drops: false, recovers: true };
+const ofService = { isService: true, isStrict: true, drops: true };
+const ofOthers = { isService: false, isStrict: false, drops: false };
 
 Deno.test("an agent is a service if it declares a request or a query", () => {
   assertEquals(rulesOf(define({ requests: served })), ofService);
@@ -38,7 +37,11 @@ Deno.test("each option turns off only its own rules", () => {
   const rulesWith = (options: object) => rulesOf(define({ queries: served, ...options }));
   assertEquals(rulesWith({ strict: false }), { ...ofService, isStrict: false });
   assertEquals(rulesWith({ unknownFields: "keep" }), { ...ofService, drops: false });
-  assertEquals(rulesWith({ recover: false }), { ...ofService, recovers: false });
+});
+
+Deno.test("recover: false is refused with its upgrade step, and recover: true changes nothing", () => {
+  assertThrows(() => define({ queries: served, recover: false }), TypeError, "attempts: 10");
+  assertEquals(rulesOf(define({ queries: served, recover: true })), ofService);
 });
 
 Deno.test("an agent without requests can ask for the rules of a service", () => {
@@ -75,7 +78,7 @@ Deno.test("a workflow is a service, and keeps unknown fields only if it says so"
         return user;
       },
     });
-    assertEquals([workflow.derived?.isService, workflow.recover], [true, true]);
+    assertEquals(workflow.derived?.isService, true);
     const runs = rig(workflow);
     const request = runs.request("web", { type: "start", key: "a", input: null, wait: true });
     runs.advance(10);

@@ -37,7 +37,7 @@ export interface AgentSettings {
   /** How long one of its handlers may run before it is interrupted; default 10,000. */
   readonly handlerMs?: number;
   /**
-   * Only in a stored grid, for its fingerprint: see core/config/legacy/format7_compatibility.ts.
+   * Only in a grid that formats 5 to 7 have stored. It has no effect, but the fingerprint covers it.
    *
    * @internal
    */

@@ -23,7 +23,7 @@ export const replicaTimes = {
   viewChangeMs: 120,
   heartbeatMs: 25,
   resendMs: 40,
-  /** No default: the length of a lease promise that states none, and the default of release 0.6.0. */
+  /** No default: the length of a lease promise that states none. */
   leaseMs: 100,
 } as const;
 

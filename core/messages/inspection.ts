@@ -71,7 +71,7 @@ export const workActions = ["retry", "hold", "release", "cancel", "resolve"] as 
 /** What an operator can do with pending work. */
 export type WorkAction = "retry" | "hold" | "release" | "cancel" | "resolve";
 
-/** Asks for the fields that only the console shows. A box of 0.6.0 ignores it. */
+/** Asks for the fields that only the console shows. */
 type ConsoleOption = { readonly forConsole?: boolean };
 
 /** The fields of each question. */
@@ -86,8 +86,6 @@ export interface Inspections {
     readonly onlyKeys?: boolean;
     /** Set if the caller can read {@linkcode Page.packed}. */
     readonly mayPack?: boolean;
-    /** Sent by clients of 0.6.0, which leave it to the host to refuse an option that is a field of the index. Null is set by `markNewOptions`. */
-    readonly unknownOptions?: readonly string[] | null;
   };
   "ovid.count": Filter & {
     /** A field whose values are each counted. */

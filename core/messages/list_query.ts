@@ -63,7 +63,6 @@ const validators = [
 /** What is wrong with the options of a list or a count, beginning with the option; undefined if nothing is. */
 export function validateQuery(question: AnyMessage): Invalid | undefined {
   const { offset = 0, after, ask, partial = false } = question;
-  const unknownOptions = question.unknownOptions ?? [];
   for (const [option, validate] of validators) {
     const problem = question[option] === undefined
       ? undefined
@@ -80,9 +79,6 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
     return invalidAt("offset", 'give either "offset" or "after"');
   }
   if (typeof partial !== "boolean") return invalidAt("partial", "expected true or false");
-  if (!Array.isArray(unknownOptions) || unknownOptions.some((name) => typeof name !== "string")) {
-    return invalidAt("unknownOptions", "expected an array of strings");
-  }
   if (ask === undefined || (isFields(ask) && typeof ask.type === "string")) return undefined;
   return invalidAt("ask", 'expected a query without its key, such as { type: "get" }');
 }

@@ -2,7 +2,6 @@
 // `catch` block ends, and code that has handled a failure must still be cancelled. So a preview
 // tells whether the run is about to fail anyway, and the answer is stored with the cancel.
 
-import { identityFormat } from "../contract/stored_format.ts";
 import type { RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
 import { preview } from "./preview.ts";
@@ -10,7 +9,6 @@ import type { Run } from "./run.ts";
 
 /** Stores what a cancel spares, which the code has yet to get. */
 export function decideSpared(workflow: Workflow, run: Run, ctx: RunContext): void {
-  if (ctx.format < identityFormat) return;
   const history = run.history.filter(([kind], at) => kind !== "cancel" || at < run.handled);
   const uncancelled = {
     ...run,

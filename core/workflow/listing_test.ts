@@ -209,15 +209,3 @@ Deno.test("a count goes on while a repair has set it aside, and a redo begins it
     assertEquals(run.status(), { status: "done", output: total });
   }
 });
-
-Deno.test("a list does not begin while a replica cannot read format 8", () => {
-  let format = 7;
-  const run = started((flow) => flow.count("cards"), { override: () => ({ format }) });
-  run.advance(10_000);
-  assertEquals([run.state().steps, run.status()], [[], { status: "running" }]);
-  assertEquals(run.steps(), ["flow.list or flow.count: delayed"]);
-  format = 8;
-  run.advance(1000);
-  run.agent.answerLists("cards", cardsOf(2));
-  assertEquals(run.status(), { status: "done", output: 2 });
-});

@@ -32,7 +32,7 @@ export function wrapsCancellation(error: unknown): boolean {
     messageOf(error).includes(new CancelledError().message);
 }
 
-/** Whether an error may end a run that has `recover`. Any other error makes the run stuck. */
+/** Whether an error may end a run. Any other error makes the run stuck. */
 export const isDeliberate = (error: unknown, isRunCancelled: boolean): boolean =>
   error instanceof NonRetryableError || error instanceof StepFailedError ||
   error instanceof CancelledError ||

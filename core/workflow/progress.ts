@@ -1,7 +1,6 @@
 // The progress value of a run. It follows from the run's history, as a variable of its code does,
 // so an open run stores none, and a replay finds it again. Only the records that discard the
-// history carry it: those of a restart and of the end. Earlier releases copy their fields into the
-// state unread, so all replicas keep equal states without a new format.
+// history carry it: those of a restart and of the end.
 
 import { copyJson, type Json } from "../data/data.ts";
 import { describeSize, isWithinBytes, jsonBytes, valueBytesMax } from "../data/lengths.ts";

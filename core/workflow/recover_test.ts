@@ -1,4 +1,4 @@
-// With `recover`, a run fails only on purpose, and keeps its history after its end.
+// A run fails only on purpose, and keeps its history after its end.
 
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
@@ -159,27 +159,21 @@ Deno.test("each step of a long run can be reached, page by page", () => {
   assertEquals(seen, [...entries.keys()]);
 });
 
-Deno.test("with recover: false, a run stores no inputs, attempts or history", () => {
-  const run = started(twoSteps, { recover: false });
-  failAttempts(run, "a", 1);
-  run.finish("a", "receipt");
-  run.finish("b", "ticket");
-  assertEquals(JSON.stringify(run.state()).match(/card|down|receipt|keptHistory/), null);
-});
-
 Deno.test("workflow.delete refuses an open run, and frees the key of an ended one", () => {
-  for (const recover of [undefined, false]) {
-    const run = started(twoSteps, { recover });
-    assert(!run.definition.fromClients.includes("workflow.delete"));
-    assertMatch(run.request("workflow.delete").answer.error, /has not ended/);
-    run.fail("a", "declined");
-    assertEquals(run.request("workflow.delete").answer.status, "unknown");
-    assertEquals([run.state(), run.alarms()], [undefined, []]);
-    run.request("start", { input: 2 });
-    assertEquals(run.running(), ["a card"]);
-  }
+  const run = started(twoSteps);
+  assert(!run.definition.fromClients.includes("workflow.delete"));
+  assertMatch(run.request("workflow.delete").answer.error, /has not ended/);
+  run.fail("a", "declined");
+  assertEquals(run.request("workflow.delete").answer.status, "unknown");
+  assertEquals([run.state(), run.alarms()], [undefined, []]);
+  run.request("start", { input: 2 });
+  assertEquals(run.running(), ["a card"]);
 });
 
-Deno.test("recover must be true or false", () => {
-  assertThrows(() => flowRig(twoSteps, { recover: "yes" }), TypeError, "expected true or false");
+Deno.test("recover: false is refused with its upgrade step, and recover: true is taken", () => {
+  const step = "Remove it, throw a NonRetryableError";
+  for (const recover of [false, "yes"]) {
+    assertThrows(() => flowRig(twoSteps, { recover }), TypeError, step);
+  }
+  assertEquals(started(twoSteps, { recover: true }).running(), ["a card"]);
 });

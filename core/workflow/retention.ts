@@ -1,7 +1,6 @@
 // What becomes of a run after its end. With a written `retentionMs` it is deleted, which frees its
 // key. Otherwise it only drops its values, so that a late `start` cannot repeat its effects.
 
-import { identityFormat } from "../contract/stored_format.ts";
 import type { RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
 import { report, untakenSignals } from "./notices.ts";
@@ -40,6 +39,5 @@ export function expire(workflow: Workflow, run: Run, ctx: RunContext): void {
   if (workflow.retentionMs !== undefined || run.status === "unknown") {
     report(run, ctx, untakenSignals(run));
     ctx.delete();
-  } else if (ctx.format >= identityFormat) ctx.append(["dropped"]);
-  else ctx.setAlarm("delete", ctx.wallNow + hourMs);
+  } else ctx.append(["dropped"]);
 }

@@ -44,17 +44,6 @@ for (const replays of [false, true]) {
   });
 }
 
-Deno.test("a run keeps its values while a replica cannot read format 8", () => {
-  let format = 7;
-  const run = started({ override: () => ({ format }) });
-  run.finish("a", 1);
-  run.advance(2 * weekMs);
-  assertEquals(run.status(), { status: "done", output: 1 });
-  format = 8;
-  run.advance(3_600_000);
-  assertEquals(run.status(), { status: "done" });
-});
-
 Deno.test("a refused signal can be sent again under its idempotency key, and no late copy counts", () => {
   const run = flowRig((flow) => flow.signal("yes"));
   const plain = run.request("yes", { n: 1 });

@@ -4,7 +4,6 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { statusOfStep } from "../../core/contract/step_entries.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
-import { isOpen } from "../../core/workflow/run.ts";
 import { asRun } from "../../core/workflow/views.ts";
 import { replayed } from "../world/workflow_runs.ts";
 
@@ -30,21 +29,6 @@ export function viewOfRun(definition: AgentDefinition, stored: unknown, key: str
 
 const withoutUndefined = (fields: object): object =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-
-/**
- * Without `recover`, the step that ends a run also drops its history, which has the results of its
- * steps. Returns such a run with that history.
- *
- * @param earlier A shallow copy of the run from before the step, which has added its event to
- * `earlier.history`.
- */
-export function withForgottenHistory(stored: unknown, earlier: object): unknown {
-  if (stored === undefined) return stored;
-  const run = asRun(stored);
-  const before = asRun(earlier);
-  const hasEnded = isOpen(before) && !isOpen(run) && before.beginning?.seed === run.beginning?.seed;
-  return hasEnded && !run.keptHistory ? { ...run, keptHistory: before.history } : run;
-}
 
 /** A message between a parent and its child, in the form in which a client would have it. */
 export function asOfClient(message: AnyMessage): AnyMessage {

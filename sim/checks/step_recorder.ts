@@ -2,21 +2,18 @@
 // step counts is decided later, in committed_steps.ts.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import {
   answeredNumberOf,
   answerField,
   shardField,
   withoutTags,
 } from "../../core/contract/tags.ts";
-import { isObject } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { StepWatcher } from "../../core/definitions/monitor.ts";
 import type { RecordingContext } from "../../core/host/handlers/context.ts";
 import type { Caller } from "../../core/host/records/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import { failureType } from "../../core/messages/failure.ts";
-import { withForgottenHistory } from "./run_view.ts";
 import { sharingCopy } from "./sharing_copy.ts";
 
 /** The call of one of the author's handlers, with copies of the entity's durable state. */
@@ -61,8 +58,6 @@ export class StepRecorder implements StepWatcher {
   readonly #context: RecordingContext;
   readonly #copies: Map<string | undefined, unknown>;
   #call: RecordedCall | undefined;
-  /** A shallow copy of a workflow's run, as the handler has found it. */
-  #run: object | undefined;
   #replies: RecordedReply[] = [];
   #isRolledBack = false;
 
@@ -73,13 +68,12 @@ export class StepRecorder implements StepWatcher {
   }
 
   onCall(handler: string, input: unknown): void {
-    const { scope, from, key, instance } = this.#context;
+    const { scope, from, key } = this.#context;
     // A handler may call another. The queries that a list runs are not a caller's.
     if (this.#call !== undefined || scope?.caller?.listed !== undefined) return;
     const state = this.#stateOf(key);
     const before = sharingCopy(state, this.#copies.get(key));
     const caller = handler === `on.${scope?.type}` ? scope?.caller : undefined;
-    if (isWorkflow(instance.definition) && isObject(state)) this.#run = { ...state };
     const copy = sharingCopy(input, undefined);
     this.#call = { handler, key, from, input: copy, caller, before, after: before };
   }
@@ -110,8 +104,7 @@ export class StepRecorder implements StepWatcher {
     if (call === undefined && this.#replies.length === 0) return undefined;
     if (call !== undefined && !this.#isRolledBack) {
       const state = this.#stateOf(call.key);
-      const whole = this.#run ? withForgottenHistory(state, this.#run) : state;
-      this.#copies.set(call.key, call.after = sharingCopy(whole, call.before));
+      this.#copies.set(call.key, call.after = sharingCopy(state, call.before));
     }
     return { agent, definition, call, replies: this.#replies };
   }

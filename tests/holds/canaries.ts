@@ -111,7 +111,7 @@ export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
     seed: 1,
   }],
   "work given up": [{
-    bug: "recover leaves the limit of ten attempts",
+    bug: "an activity has a limit of ten attempts",
     agentOf: withDeclaration({ attempts: 10 }),
     seed: 5,
   }, {

@@ -94,7 +94,7 @@ export class Outside {
   #drawOutcome(job: Job): End["outcome"] {
     const earlier = this.#history.attemptsOf(job).length - 1;
     const { retryMs, perSecond } = this.#options.limits;
-    // Where it takes little time, one job fails more often than an agent without `recover` allows.
+    // Where it takes little time, one job fails more than ten times.
     if (job.number === 0 && retryMs < 100 && perSecond >= 20 && earlier < 11) return "fails";
     if (earlier >= 3) return "succeeds";
     return this.#dice.pick(["succeeds", "succeeds", "fails", "is interrupted"]);

@@ -2,6 +2,7 @@
 // it ends, and returns the numbers of the signals that it has taken.
 
 import { z } from "zod";
+import { NonRetryableError } from "../../core/contract/activity.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import type { FlowHost } from "./flow_host.ts";
 
@@ -36,7 +37,7 @@ function* stepsOf(flow, input, { kind, parts }: Program, path: string) {
     case "none":
       return [];
     case "throw":
-      throw new Error(`<${flow.key} ${path}>`);
+      throw new NonRetryableError(`<${flow.key} ${path}>`);
     case "restart":
       return input.round === 0 ? yield* restart() : [];
     case "returnRestart":

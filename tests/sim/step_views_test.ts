@@ -370,10 +370,9 @@ Deno.test("a memory that is rebuilt after a crash keeps what onChange has put th
   assert(memories > runs.length, "some step was undone");
 });
 
-function reviewWith({ recover = true, takesStale = false }) {
+function reviewWith({ takesStale = false }) {
   return defineWorkflow({
     type: "review",
-    recover,
     input: z.string(),
     output: z.string(),
     progress: z.object({ revision: z.int() }),
@@ -453,11 +452,9 @@ for (const where of Object.keys(places) as Where[]) {
   const test = where === "on one box" ? Deno.test : verySlow.test;
 
   test(`an invariant sees the steps, signals and end of a run, ${where}`, () => {
-    for (const recover of [true, false]) {
-      const { failure, ends } = failureOfReviews(reviewWith({ recover }), where);
-      assertEquals(failure, "");
-      assert(ends > 0, "some run is done");
-    }
+    const { failure, ends } = failureOfReviews(reviewWith({}), where);
+    assertEquals(failure, "");
+    assert(ends > 0, "some run is done");
     assertMatch(failureOfReviews(reviewWith({ takesStale: true }), where).failure, /broken: stale/);
   });
 }

@@ -97,7 +97,7 @@ function agentView(
       return quiet(`No agent${which} has ${view === "entities" ? view : `${view} work`}.`);
     });
   }
-  const { runs, givenUp = 0, unhandled = 0, held = 0 } =
+  const { runs, givenUp = 0, unhandled = 0 } =
     health.answer?.agents.find((each) => each.agent === agent) ?? {};
   const isWorkflow = runs !== undefined;
   const own = { ...props, agent, isWorkflow, key: JSON.stringify([view, agent, key]) };
@@ -117,7 +117,7 @@ function agentView(
       health.answer && choicesOf(health.answer, props.place).map(choice),
     ),
     view === "failing" || view === "held"
-      ? h(WorkList, { ...own, list: view, held, hasHandled: givenUp > unhandled })
+      ? h(WorkList, { ...own, list: view, hasHandled: givenUp > unhandled })
       : h(Entities, own),
   ];
 }

@@ -12,7 +12,6 @@ import {
 } from "../../core/messages/inspection.ts";
 import { describeBlocked } from "../../core/messages/work_wording.ts";
 import { checkbox } from "../viewer/view.ts";
-import { describeUnlisted } from "./amounts.ts";
 import { useAnswer } from "./ask.ts";
 import {
   answered,
@@ -33,8 +32,6 @@ import type { WorkListName } from "./work_rules.ts";
 
 type ListProps = AgentProps & {
   readonly list: WorkListName;
-  /** How many of the agent's work items are held, by the status of its boxes. */
-  readonly held: number;
   /** Whether some activity has given up, and its handler has taken the failure. */
   readonly hasHandled: boolean;
 };
@@ -65,15 +62,13 @@ export function WorkList(props: ListProps): ComponentChild {
     controls.some(Boolean) && h("div", { role: "search" }, controls),
     answered(found, (answer) => {
       const { items, next, limits = [], blocked = [] } = answer;
-      const unlisted = list === "held" ? describeUnlisted(agent, props.held, answer) : undefined;
       return [
         holdNotes(answer, props),
         blocked.map((each) => blockedNote(agent, each)),
         limits.map(limitNote),
         (items.length > 0 || list === "held" || answer.holds || answer.isHeldByRestore) &&
         controlHint(props),
-        unlisted !== undefined && quiet(unlisted),
-        items.length === 0 && unlisted === undefined &&
+        items.length === 0 &&
         quiet(isPartial ? `No ${list} work matches.` : `No work of ${agent} is ${list}.`),
         [...Map.groupBy(items, titleOf)]
           .sort(([a], [b]) => a < b ? -1 : 1)

@@ -1,13 +1,7 @@
 // Which actions the page offers on work, what it calls them, and what it says before them. An
 // action asks first if it may lose or repeat work, or ends a hold.
 
-import {
-  type WorkAction,
-  workActions,
-  type WorkOffer,
-  type WorkView,
-} from "../../core/messages/inspection.ts";
-import { successPrefix } from "../../core/messages/work_wording.ts";
+import type { WorkAction, WorkOffer, WorkView } from "../../core/messages/inspection.ts";
 import type { ConfirmationTexts } from "./confirmation.ts";
 
 export type WorkListName = "failing" | "held";
@@ -21,33 +15,8 @@ export interface ActionIntent {
   readonly list?: WorkListName | undefined;
 }
 
-/** A box of 0.6.0 makes no offer. It refuses an action that does not apply, and says why. */
-export function offerOf(work: WorkView): WorkOffer {
-  const { offer, kind, status, error, canRetry, isActivityHeld } = work;
-  if (offer !== undefined) return offer;
-  if (kind === "request") return { actions: ["cancel", "resolve"] };
-  if (status === "givenUp") return { actions: canRetry ? ["retry", "cancel"] : ["cancel"] };
-  const isHeld = status === "held";
-  const wouldRepeat = kind === "activity" && (isHeld || status === "ending") &&
-    error?.startsWith(successPrefix) === true;
-  const outcome: Omit<WorkOffer, "actions"> = {
-    ...(wouldRepeat || status === "ending") && { hasOutcome: true },
-    ...wouldRepeat && { wouldRepeat: true },
-  };
-  if (isActivityHeld) return { actions: ["cancel", "resolve"], ...outcome };
-  const hasEffect: Record<WorkAction, boolean> = {
-    retry: kind !== "alarm" || error !== undefined,
-    hold: !isHeld,
-    release: isHeld,
-    cancel: true,
-    resolve: true,
-  };
-  return {
-    actions: workActions.filter((action) => hasEffect[action]),
-    ...isHeld && { hasOwnHold: true },
-    ...outcome,
-  };
-}
+/** The console asks with `forConsole`, so its work has an offer. */
+export const offerOf = ({ offer }: WorkView): WorkOffer => offer ?? { actions: [] };
 
 /** The actions on a piece of work alone, or together with the others in a list. */
 export function actionsOn(work: WorkView, list?: WorkListName): readonly WorkAction[] {

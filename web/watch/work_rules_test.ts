@@ -36,26 +36,3 @@ Deno.test("work that has succeeded is repeated or cancelled only alone, and the 
     assertMatch(confirmationOf(intentOf(action, work), [work]).consequence, /has.* succeeded/);
   }
 });
-
-const withoutOffer = (fields) => workOf({ ...fields, offer: undefined });
-
-Deno.test("on a box of 0.6.0, an activity that has succeeded is repeated only alone, after a dialog", () => {
-  const error = "it has succeeded, but it returned what its schema refuses";
-  for (const status of ["held", "ending"]) {
-    const work = withoutOffer({ status, error });
-    assertEquals(actionsOn(work, "failing").includes("retry"), false);
-    assertMatch(confirmationOf(intentOf("retry", work), [work]).consequence, /already succeeded/);
-  }
-  for (const fields of [{ error }, { status: "ending", error: "its handler has thrown" }]) {
-    const work = withoutOffer(fields);
-    assertEquals(actionsOn(work, "failing").includes("retry"), true);
-    assertEquals(asksFirst(intentOf("retry", work)), false);
-  }
-});
-
-Deno.test("on a box of 0.6.0, a healthy alarm has no retry, and a request neither retry nor hold", () => {
-  const actionsOf = (fields) => actionsOn(withoutOffer(fields));
-  assertEquals(actionsOf({ kind: "alarm" }).toSorted(), ["cancel", "hold", "resolve"]);
-  assertEquals(actionsOf({ kind: "alarm", error: "it has thrown" }).includes("retry"), true);
-  assertEquals(actionsOf({ kind: "request", error: "abandoned" }), ["cancel", "resolve"]);
-});

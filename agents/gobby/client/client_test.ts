@@ -34,7 +34,6 @@ Deno.test("gobby_client takes its seat first, and has one request at a time", ()
     type: "request",
     client: nameOf(agent),
     seat: 9,
-    version: 1,
     request: 1,
     operation: get,
   });

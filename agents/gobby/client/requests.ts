@@ -13,7 +13,7 @@ import { lengths, validateSize } from "../../../core/data/lengths.ts";
 import { isRead } from "../machine/machine.ts";
 import { userEvents } from "../machine/recipe_keys.ts";
 import type { GobbyResult } from "../machine/result.ts";
-import { type ClientMessage, clientVersion as version } from "../protocol.ts";
+import type { ClientMessage } from "../protocol.ts";
 import { type ClockReading, momentOf } from "../rules.ts";
 import { type MoreResult, requestOperationsMax } from "../service_operation.ts";
 import {
@@ -92,7 +92,6 @@ export function transmit(step: ClientStep): void {
       seat,
       request: request.request,
       operation,
-      version,
     } as const;
     ctx.sendTo(master, others.length === 0 ? message : { ...message, more: others });
   }

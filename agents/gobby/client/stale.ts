@@ -8,7 +8,7 @@ import { validateLength } from "./requests.ts";
 import { asksMax, type ClientStep, type StaleAsk } from "./state.ts";
 import { isRead } from "../machine/machine.ts";
 import { gobbyOperation } from "../machine/operation.ts";
-import { type ClientMessage, clientVersion } from "../protocol.ts";
+import type { ClientMessage } from "../protocol.ts";
 import { momentOf } from "../rules.ts";
 
 export function askStale(
@@ -55,7 +55,6 @@ function sendStaleRead(step: ClientStep, number: number): void {
     client: state.name,
     number,
     operation,
-    version: clientVersion,
   });
   const ms = Math.min(retryMs * (round + 1), retryMsMax);
   ctx.setTimer("stale", [ms, 1.5 * ms], String(number));

@@ -38,8 +38,8 @@ function makeDescriptionSchema() {
       agents: z.array(name),
       founders: z.array(name),
     }).nullable(),
-    /** The box's agents whose data went with an earlier disk, until an operator accepts that. 0.6.0 does not tell. */
-    lost: z.array(name).optional(),
+    /** The box's agents whose data went with an earlier disk, until an operator accepts that. */
+    lost: z.array(name),
     /** The box's agents that have nothing to lose with the disk. */
     stateless: z.array(name),
     /** The number of the version of the grid that it runs. */

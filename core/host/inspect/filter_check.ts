@@ -13,7 +13,6 @@ import { endOf, type Interval } from "../../store_index.ts";
 import type { Step } from "../step.ts";
 import { meaningsOf, operatorsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
-import { InspectionRefusal } from "./refusal.ts";
 
 /** One value in a filter. */
 interface Operand {
@@ -57,16 +56,6 @@ export function judgeFilter(
   });
 }
 
-/** @throws {Refusal} if one of these options of a list is a field of the index. */
-export function refuseFieldsAsOptions(step: Step, options: readonly string[]): void {
-  const check = new FilterCheck(step);
-  const field = options.slice(0, checkedMax).find((name) => check.hasField(name));
-  if (field === undefined) return;
-  throw new InspectionRefusal(
-    `${field} is a field of the index, not an option; put it into "where"`,
-  );
-}
-
 function operandsOf({ where = {}, asText = false }: Filter): Operand[] {
   const operands: Operand[] = [];
   for (const [field, wanted] of Object.entries(where)) {
@@ -95,10 +84,6 @@ class FilterCheck {
     this.#instance = step.instance;
     this.#index = new IndexReader(step);
     this.#initial = this.#index.initialFields({});
-  }
-
-  hasField(field: string): boolean {
-    return Object.hasOwn(this.#initial, field) || this.#index.hasValue(field);
   }
 
   judge(operand: Operand): FilterVerdict {

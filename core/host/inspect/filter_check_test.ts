@@ -120,16 +120,6 @@ for (const [name, [tier, place]] of Object.entries(places)) {
   });
 }
 
-Deno.test("a host refuses a field of the index that a client of 0.6.0 has outside of where", () => {
-  const agent = onHost(item, seededRandom(1n));
-  agent.send(puts);
-  const [field, other] = agent.send(
-    ["price", "page"].map((name) => ({ type: "ovid.list", unknownOptions: [name] })),
-  );
-  assertStringIncludes(field.why, "price is a field of the index");
-  assertEquals(other.items.length, puts.length);
-});
-
 Deno.test("a filter may ask for a placeholder that no entity has yet", () => {
   const never = "never";
   const index = ({ price, stock = 1 }) => ({ price: stock > 0 && price, stock: stock || never });

@@ -6,17 +6,18 @@ import { previewOf, truncate } from "./previews.ts";
 
 const textsOf = (run) => mapValues(run.agent.entity("k").previews, ({ text }) => text);
 
-const passingOn = (second) =>
+/** The input of its last step is too long to be stored, so only a replay finds it. */
+const passingOn = (letter) =>
   function* (flow) {
     const result = yield* flow.run("a", "x");
     flow.progress(1);
     yield* flow.signal("yes", { timeoutMs: 10 });
     yield* flow.all([flow.signal("yes"), flow.signal("yes")]);
-    return yield* flow.run("b", [second, result]);
+    return yield* flow.run("b", [letter.repeat(2000), result]);
   };
 
 function atLastStep(result) {
-  const run = flowRig(passingOn("y"), { progress: z.int(), recover: false });
+  const run = flowRig(passingOn("y"), { progress: z.int() });
   run.request("start", { input: null });
   run.finish("x", result);
   run.advance(10);
@@ -41,15 +42,16 @@ Deno.test("a run shows its steps' values, but no input that changed code makes u
   const run = atLastStep(false);
   const own = { input: "null", progress: "1" };
   const signals = { "3.result": '{"n":1}', "4.result": '{"n":2}' };
+  const lastInput = `["${"y".repeat(118)}`;
   const known = { ...own, "1.input": '"x"', "1.result": "false", ...signals };
-  assertEquals(textsOf(run), { ...known, "5.input": '["y",false]' });
+  assertEquals(textsOf(run), { ...known, "5.input": lastInput });
   assertEquals(run.agent.entity("k").problem, undefined);
   run.deploy(passingOn("z"));
   assertEquals(textsOf(run), known);
   run.deploy(passingOn("y"));
   run.advance(60_000);
   run.finish("b", 7);
-  assertEquals(textsOf(run), { ...own, output: "7" });
+  assertEquals(textsOf(run), { ...known, "5.input": lastInput, "5.result": "7", output: "7" });
 });
 
 Deno.test("an overview replays no large result, and later inputs can still be asked for", () => {

@@ -9,11 +9,10 @@ import { MapStores } from "../store/map_store.ts";
 const dayMs = 86_400_000;
 const keyed = z.object({ job: z.string() });
 
-const jobsOf = ({ throws = false, recover = undefined, ...options } = {}) =>
+const jobsOf = ({ throws = false, ...options } = {}) =>
   defineAgent({
     type: "job",
     keyedBy: "job",
-    recover,
     protocol: { begin: keyed, break: keyed, wake: keyed },
     activities: {
       work: {
@@ -208,7 +207,7 @@ test("a default timeout doubles up to an hour", {}, (agent, first) => {
   assertMatch(errorOf(agent), /within 3600000 ms; set timeoutMs of activity work/);
 });
 
-for (const options of [{ timeoutMs: 30_000 }, { attempts: 5 }, { recover: false }]) {
+for (const options of [{ timeoutMs: 30_000 }, { attempts: 5 }]) {
   test(`the timeout stays with ${JSON.stringify(options)}`, options, (agent, first) => {
     assertEquals(timeoutsOf(agent, first, 3), [30, 30, 30]);
     assertEquals(errorOf(agent), "it did not end within 30000 ms");

@@ -5,7 +5,7 @@ import { optionOf } from "../../contract/activity.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { backoffMs } from "../../messages/retry.ts";
 
-type Declaring = Pick<AgentDefinition, "activities" | "recover">;
+type Declaring = Pick<AgentDefinition, "activities">;
 
 /** Jitter lengthens a backoff by up to this share. */
 const jitterShareMax = 0.5;

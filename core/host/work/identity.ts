@@ -8,7 +8,6 @@
 // Each chain of causes begins with a random identity, such as that of an alarm which a client's
 // request has set. So two grids, two entities, or two lives of one entity share no identity.
 
-import { identityFormat } from "../../contract/stored_format.ts";
 import { optionsOf } from "../../contract/tags.ts";
 import type { Json } from "../../data/data.ts";
 import { wideHashOf } from "../../data/wide_hash.ts";
@@ -29,14 +28,14 @@ function causeOf({ scope }: Step): Json | undefined {
 
 /**
  * The identity of something that the running handler begins; undefined if the handler has no
- * cause, or a replica cannot read identities yet. Each call gives another one.
+ * cause. Each call gives another one.
  *
  * @param content What is begun. Other content gets another identity, whatever the order of calls.
  */
 export function derivedIdentity(step: Step, content: Json): string | undefined {
   const { scope, self } = step;
   const cause = causeOf(step);
-  if (scope === undefined || cause === undefined || step.format < identityFormat) return undefined;
+  if (scope === undefined || cause === undefined) return undefined;
   const first = wideHashOf([self, scope.key ?? null, cause, content]);
   const counts = scope.identities ??= new Map();
   const count = counts.get(first) ?? 0;
@@ -45,8 +44,7 @@ export function derivedIdentity(step: Step, content: Json): string | undefined {
 }
 
 /** Like {@linkcode derivedIdentity}, but a handler without a cause begins a new chain. */
-export function newIdentity(step: Step, content: Json): string | undefined {
-  if (step.format < identityFormat) return undefined;
+export function newIdentity(step: Step, content: Json): string {
   // The time and the work number tell apart the starts of a box that is given a fixed seed.
   return derivedIdentity(step, content) ??
     wideHashOf([step.wallNow, step.instance.ledger?.last ?? 0, step.random()]);

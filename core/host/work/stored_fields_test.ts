@@ -9,7 +9,7 @@ import { defineAgent } from "../../definitions/define.ts";
 import type { Schema } from "../../schema/schema.ts";
 import { defineWorkflow } from "../../workflow/define.ts";
 
-const lenient = { strict: false, recover: false, unknownFields: "keep" } as const;
+const lenient = { strict: false, unknownFields: "keep" } as const;
 const known = { to: { name: "ann" } };
 const whole = { to: { name: "ann", street: "Elm" }, coupon: "spring" };
 

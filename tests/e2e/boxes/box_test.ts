@@ -148,7 +148,6 @@ Deno.test("ovid box begins a group without --new only where no box has run", asy
     return `--drop-lost=${/To begin empty, add --drop-lost (\S+)/.exec(stderr)?.[1]}`;
   };
   const drop = await refusal("--new");
-  assertEquals(await refusal("--new-if-empty"), drop);
   const anew = await ovid([...args, drop], { stdin: "SET a 2\n" });
   assertEquals([anew.code, anew.stdout], [0, '{"kind":"stored"}\n'], anew.stderr);
   wipe();

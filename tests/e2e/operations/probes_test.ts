@@ -1,6 +1,6 @@
 // The probes that a real box answers at the port of its metrics.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { eventually } from "../../eventually.ts";
 import { freePorts, ovid, Running, Workspace } from "../shared/support.ts";
 
@@ -41,22 +41,6 @@ Deno.test("/ready agrees with ovid status --ready, and /live does not depend on 
     return code === 0 && !stdout.includes("is ready");
   }, 60_000);
   await answers(metrics, "/ready", "200 ready\n");
-});
-
-Deno.test("a probe judges the box, also by a file that only the previous release runs", async () => {
-  using workspace = new Workspace();
-  const box = `127.0.0.1:${freePorts(1)[0]}`;
-  const write = (name: string, more: object) => {
-    Deno.writeTextFileSync(
-      workspace.file(name),
-      JSON.stringify({ a: { type: "dummy", box, ...more } }),
-    );
-    return workspace.file(name);
-  };
-  const old = write("old.json", { compatibility: "0.2" });
-  await using _box = new Running(["box", write("grid.json", {}), box]);
-  assertEquals((await ovid(["status", old, box, "--ready", "--wait=60000"])).code, 0);
-  assertStringIncludes((await ovid(["status", old])).stderr, "Delete the key");
 });
 
 Deno.test("the pod of a box that has left passes its probes, and stops on SIGTERM", async () => {

@@ -47,7 +47,7 @@ class Shop extends RealBoxes {
 
   constructor(agents: (a: string, b: string) => object) {
     super({ boxes: 2 });
-    this.writeFile("plain.ts", till("recover: false,"));
+    this.writeFile("plain.ts", till("strict: true,"));
     this.writeFile("careful.ts", till(""));
     this.writeFile("clock.ts", clock);
     this.edit(agents);

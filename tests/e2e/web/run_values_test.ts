@@ -9,7 +9,7 @@ import { freePorts, ovid, Running, Workspace } from "../shared/support.ts";
 
 const workflow = `import { defineWorkflow } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
-  type: "job", recover: false, input: z.string(), output: z.null(),
+  type: "job", input: z.string(), output: z.null(),
   progress: z.object({ length: z.int() }),
   signals: { go: z.object({ text: z.string(), times: z.int() }) },
   activities: { repeat: { input: z.object({ text: z.string(), times: z.int() }), output: z.string() } },

@@ -1,7 +1,7 @@
 // Real boxes and commands of today beside real boxes of the last release that they refuse.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { previousRelease, upgradeAdvice } from "../../../transport/wire_version.ts";
+import { previousRelease, upgradeAdvice, wireVersion } from "../../../transport/wire_version.ts";
 import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
 import { RealBoxes } from "../../e2e/shared/real_boxes.ts";
 import { ovidCommand, type Running } from "../../e2e/shared/support.ts";
@@ -59,21 +59,23 @@ Deno.test(`boxes and commands refuse a box of ${release}, until the grid is upgr
   ) {
     const command = boxes.run(...args);
     assert((await command.end()).code !== 0, args[0]);
-    assertStringIncludes(command.stdout + command.stderr, upgradeAdvice, args[0]);
+  }
+  // A box of 0.6.0 closes the link before its hello, so only its log has the reason.
+  const older = [low, high].map((box) => boxes.running.get(box));
+  for (const { stdout, stderr } of older) {
+    assertStringIncludes(stdout + stderr, `peer speaks version ${wireVersion} of the wire`);
   }
 
   await boxes.stop(middle, "SIGTERM");
   const upgraded = boxes.startBox(middle);
-  const older = [low, high].map((box) => boxes.running.get(box));
-  const counts = () => [upgraded, ...older].map((box) => refusalsIn(box).length);
-  await eventually("each log has its refusals", () => counts().join() === "2,1,1");
+  await eventually("a refusal of each older box", () => refusalsIn(upgraded).length === 2);
   await upgraded.up();
   const status = boxes.run("status", grid);
   assertEquals((await status.end()).code, 1);
   for (const box of [low, high]) {
     assertStringIncludes(status.stdout, `${middle} refuses all messages of ${box}`);
   }
-  assertEquals(counts(), [2, 1, 1]);
+  assertEquals(refusalsIn(upgraded).length, 2);
 
   await boxes.stopAll("SIGTERM");
   boxes.startBoxes();

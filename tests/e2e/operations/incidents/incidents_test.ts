@@ -31,8 +31,8 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
       async () => pattern.test(await operate(ending)),
       120_000,
     );
-  function write(bugs, recover) {
-    for (const file of Object.entries(filesOf(bugs, recover, provider.url))) {
+  function write(bugs, outlasts) {
+    for (const file of Object.entries(filesOf(bugs, outlasts, provider.url))) {
       site.writeFile(...file);
     }
   }
@@ -55,8 +55,7 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
     nightly: { type: "./nightly.ts", activities: "./reports.ts", boxes },
     shows: { type: "./show.ts", boxes },
   });
-  // The shop begins without recover, so its open runs take up the option with the first deploy.
-  // Until then, the schedule limits its attempts.
+  // Until the first deploy, the schedule limits its attempts.
   write(["typeError", "activity", "plainError"], false);
   site.startBoxes("--new");
   await site.whole();
@@ -98,7 +97,7 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
   await operate(`delete"}' --where status=failed`);
   await shows(`"input":null}'`, /running/);
 
-  // An activity throws a TypeError, more often than a run without recover would bear.
+  // An activity throws a TypeError, ten times or more.
   await untilAll("running");
   await willShow("work grid.json checkout", /issue +o17 +\w+ +\d\d .*sales\.ts:4/);
   await consoleShows("view=failing&agent=checkout", /sales\.ts:4/);

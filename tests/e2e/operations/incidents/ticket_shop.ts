@@ -7,17 +7,15 @@ const imports = `import { defineAgent, defineWorkflow } from "ovid"; import { z 
 /** The files of one deploy. Short backoffs let ten attempts fail in seconds. */
 export function filesOf(
   bugs: readonly Bug[],
-  recover: boolean,
+  outlasts: boolean,
   url: string,
 ): Record<string, string> {
   const ifBug = (bug: Bug, code: string) => bugs.includes(bug) ? code : "";
   return {
     "checkout.ts": `${imports}
-const call = { input: z.string(), output: z.string(), retryMs: 10${
-      recover ? "" : ", attempts: Infinity"
-    } };
+const call = { input: z.string(), output: z.string(), retryMs: 10 };
 export default defineWorkflow({
-  type: "checkout", recover: ${recover}, input: z.string(), output: z.string(),
+  type: "checkout", input: z.string(), output: z.string(),
   fromClients: ["start", "result"], activities: { charge: call, issue: call },
   *run(flow, card) {
     const receipt = yield* flow.run("charge", card);
@@ -31,7 +29,7 @@ export default defineWorkflow({
 export default defineWorkflow({
   type: "nightly", input: z.null(), output: z.never(),
   activities: { report: { input: z.null(), output: z.string(), retryMs: 1${
-      recover ? "" : ", attempts: 10"
+      outlasts ? "" : ", attempts: 10"
     } } },
   *run(flow) {
     yield* flow.run("report", null);

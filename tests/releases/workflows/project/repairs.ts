@@ -55,7 +55,6 @@ const programs: Record<string, (flow: Flow) => Task<unknown>> = {
   },
   *stuck(flow) {
     const booked = yield* act(flow, "book");
-    // Without `recover`, this error would fail the run.
     if (deploy < 3) throw new Error("a bug");
     return [booked, yield* note(flow), yield* act(flow, "ship")];
   },
@@ -85,7 +84,6 @@ const programs: Record<string, (flow: Flow) => Task<unknown>> = {
 export default defineWorkflow({
   ...parts,
   type: "repairs",
-  recover: true,
   *run(flow, { program }) {
     const run = programs[program];
     if (run === undefined) throw new TypeError(`There is no program "${program}"`);

@@ -1,6 +1,6 @@
-import { assertEquals, assertStringIncludes } from "@std/assert";
-import { fingerprintOf } from "../../grid/change.ts";
-import { parseGrid } from "../parse.ts";
+import { assertEquals } from "@std/assert";
+import { fingerprintOf } from "../grid/change.ts";
+import { parseGrid } from "./parse.ts";
 
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
 
@@ -10,14 +10,9 @@ const textWith = (compatibility) =>
     many: { type: "./a.ts", boxes, shard: { by: "key", into: 2 }, compatibility },
   });
 
-Deno.test("a grid file with compatibility gets an error for each entry, with the steps", () => {
-  for (
-    const [value, step] of [["0.1", "mend the code"], ["0.2", "Delete the key"], [1, "Delete"]]
-  ) {
-    const { grid, problems } = parseGrid(textWith(value), "g.json");
-    assertEquals([grid, problems.length], [undefined, 2]);
-    assertStringIncludes(problems[0].hint, step);
-  }
+Deno.test("a grid file with compatibility gets an error for each entry", () => {
+  const { grid, problems } = parseGrid(textWith("0.2"), "g.json");
+  assertEquals([grid, problems.length], [undefined, 2]);
 });
 
 Deno.test("a stored grid with compatibility has the fingerprint that 0.6.0 gave it", () => {
