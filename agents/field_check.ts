@@ -140,18 +140,14 @@ export class FieldCheck {
     }
   }
 
-  /** @param accepted The losses that do not stop the deploy, each as `PATH` or `AGENT:PATH`. */
-  reports(accepted: readonly string[] = []): FieldReport[] {
+  reports(): FieldReport[] {
     const filled = this.#counted.values().filter(({ tally }) => tally.entities > 0);
     return Array.from(Map.groupBy(filled, ({ agent }) => agent), ([agent, all]) => {
       const present = all.filter(({ isFormer }) => !isFormer);
       const total = new FieldTally();
       for (const { tally } of present.length > 0 ? present : all) total.merge(tally);
-      const paths = accepted.map((loss) =>
-        loss.startsWith(`${agent}:`) ? loss.slice(agent.length + 1) : loss
-      );
       const isKeyed = all.some((each) => each.isKeyed);
-      return { agent, isKeyed, entities: total.entities, changes: total.changes(paths) };
+      return { agent, isKeyed, entities: total.entities, changes: total.changes() };
     });
   }
 }

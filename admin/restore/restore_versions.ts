@@ -1,11 +1,12 @@
 // Refuses a backup that the present code would misread. A backup cannot know whether the versions after its own needed
-// an `upgrade`. So if the code has none for its version, the operator must say that it needs none.
+// a step of `upgrade`. So if the code has none for its version, the operator must say that it needs none.
 
 import { type AgentEntry, byPresentNames } from "../../core/grid/grid.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
 import { type Meaning, meaningOf } from "../../core/meaning/meaning.ts";
 import { ownerOf } from "../../core/meaning/owner_of.ts";
+import { stateSubject } from "../../core/meaning/stored_types.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { quote } from "../../core/text/wording.ts";
 import { readManifest } from "../../box/journal/manifest.ts";
@@ -16,7 +17,6 @@ import type { LoadedGrid } from "../load.ts";
 
 interface Source {
   readonly id: AgentId;
-  readonly folder: string;
   readonly writer: WriterVersion;
 }
 
@@ -40,7 +40,7 @@ export async function requireSameMeaning(
     const manifest = await readManifest(folder, grid);
     for (const id of byPresentNames(images, grid).keys()) {
       const writer = manifest[id];
-      if (writer !== undefined) sources.push({ id, folder, writer });
+      if (writer !== undefined) sources.push({ id, writer });
     }
   }
   // The data that an agent has left behind come last.
@@ -60,14 +60,16 @@ export async function requireSameMeaning(
 
     const code = meaningOf(agent);
     const version = code.version > 1 && await storedVersionOf(entry, definitions, written);
-    const lack = version && describeLack(version, code);
-    if (!lack || options.accepted.includes(`${name}:${version}`)) continue;
+    if (!version || !mayLackStep(version, code)) continue;
+    if (options.accepted.includes(`${name}:${version}`)) continue;
     throw options.refuse(
       `the data of ${
         quote(name)
-      } have version ${version}, and its code has version ${code.version} and ${lack}. ` +
-        `Put back the upgrade() from version ${version}. If this code reads those data right, pass ` +
-        nameOption("acceptVersion", `${name}:${version}`),
+      } have version ${version}, and its code has version ${code.version} ` +
+        `and no step to version ${version + 1}. Put that back: upgrade: { ${
+          version + 1
+        }(old) { ... } }. ` +
+        `If that version needed none, pass ${nameOption("acceptVersion", `${name}:${version}`)}`,
     );
   }
   return inherited;
@@ -79,10 +81,9 @@ function sourceOf(entry: AgentEntry, sources: readonly Source[]): Source | undef
     sources.find(({ id, writer }) => writer.of && entryOfData(id) === agentNameOf(entry));
 }
 
-/** If `durable` is a function, an agent without `upgrade` refuses older data by itself. */
-function describeLack(stored: number, { version, fields, upgrade }: Meaning): string | undefined {
-  if (stored >= version) return undefined;
-  if (upgrade === undefined) return fields && "no upgrade()";
-  const isForOne = !upgrade.readsVersion && !upgrade.hasCondition && stored < version - 1;
-  return isForOne ? "an upgrade() that ignores the stored version" : undefined;
+/** Steps are removed from the oldest on. If `durable` is a function, an agent without any refuses older data by itself. */
+function mayLackStep(stored: number, { version, shapes, steps = [] }: Meaning): boolean {
+  const [first] = steps;
+  if (first === undefined) return stored < version && shapes?.[stateSubject] !== undefined;
+  return first > stored + 1;
 }

@@ -3,6 +3,7 @@
 
 import { join } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
+import { readMeaning } from "../../core/meaning/legacy/format8_meanings.ts";
 import type { Meanings } from "../../core/meaning/meaning.ts";
 import { textIfThere } from "../if_there.ts";
 import { checksumOf, damaged, jsonIfAny } from "./checked_file.ts";
@@ -24,7 +25,7 @@ export interface WriterVersion {
   readonly left?: boolean;
   /** The stored format of the agent's data, if that is 5 or later. */
   readonly format?: number;
-  /** What the agent's data were written under. A start of 0.6.0 removes it. */
+  /** What the agent's data were written under. Missing before format 8. */
   readonly meanings?: Meanings;
 }
 
@@ -38,7 +39,8 @@ export function encodeWriter({ format, ...writer }: WriterVersion): WriterVersio
 }
 
 /** The reverse of {@linkcode encodeWriter}. */
-export function decodeWriter(writer: WriterVersion): WriterVersion {
+export function decodeWriter({ meanings, ...rest }: WriterVersion): WriterVersion {
+  const writer = { ...rest, ...meanings && { meanings: meanings.map(readMeaning) } };
   const [, type, format] = /^(.*) \(needs an Ovid that reads format (\d+)\)$/.exec(writer.type) ??
     [];
   return type === undefined ? writer : { ...writer, type, format: Number(format) };

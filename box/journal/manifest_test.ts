@@ -60,7 +60,7 @@ Deno.test("enrol() refuses data that another type or a newer version wrote", () 
       (await refused("till", 2)).message.split(". ").slice(-3, -1),
       [
         "Start this box with version 3 of the agent's code, or a later one",
-        "To go back without losing writes, give the old code version 4, and an upgrade() that converts from version 3",
+        "To go back without losing writes, give the old code version 4, and a step of upgrade that converts back from version 3",
       ],
     );
     await enrol(folder, { ...asked("till", 3), images });

@@ -5,16 +5,11 @@ import { OvidError } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { entryOfData, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
-import { type Meaning, meaningOf, withMeaning } from "../../core/meaning/meaning.ts";
-import {
-  type Suspicion,
-  suspicionsOf,
-  suspicionsOfFormat7,
-} from "../../core/meaning/misreading.ts";
+import { meaningOf, withMeaning } from "../../core/meaning/meaning.ts";
+import { suspicionsOf } from "../../core/meaning/misreading.ts";
 import { ownerOf } from "../../core/meaning/owner_of.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { realFiles } from "./files.ts";
-import { readGridRecord } from "./grid_record.ts";
 import {
   amendManifest,
   type Manifest,
@@ -33,9 +28,8 @@ type Definitions = Code["definitions"];
 export const agentNameOf = ({ id, type }: AgentEntry): string =>
   roleOf(type) === "former" ? groupOf(id) : entryOfData(id);
 
-/** The data of one agent or replica, and the folder whose manifest has `writer`. */
+/** The data of one agent or replica, and their entry in the manifest. */
 export interface WrittenData {
-  readonly folder: string;
   readonly writer: WriterVersion | undefined;
   readonly image: () => Promise<DurableImage | undefined>;
 }
@@ -48,29 +42,11 @@ export async function findMisreading(
 ): Promise<string | undefined> {
   const agent = ownerOf(entry, reader.definitions);
   if (agent === undefined || written.writer === undefined) return undefined;
-  const { meanings } = written.writer;
-  const suspicions = meanings === undefined
-    ? await suspicionsWithoutMeanings(entry, meaningOf(agent), reader.definitions, written)
-    : suspicionsOf(meanings, meaningOf(agent));
+  const suspicions = suspicionsOf(written.writer.meanings ?? [], meaningOf(agent));
   const image = suspicions.length === 0 ? undefined : await written.image();
   if (image === undefined) return undefined;
   const { confirmedInImage } = await import("../../agents/misreading.ts");
   return confirmedInImage(suspicions, entry, reader, image);
-}
-
-/** 0.6.0 has stored `keyedBy` in the grid record. */
-async function suspicionsWithoutMeanings(
-  entry: AgentEntry,
-  code: Meaning,
-  definitions: Definitions,
-  written: WrittenData,
-): Promise<Suspicion[]> {
-  if (withMeaning(undefined, code) === undefined) return [];
-  // A replica whose data cannot be read reports that by itself.
-  const version = await storedVersionOf(entry, definitions, written).catch(() => undefined);
-  if (version === undefined) return [];
-  const keyedBy = readGridRecord(written.folder)?.keyedBy?.[agentNameOf(entry)];
-  return suspicionsOfFormat7({ version, ...typeof keyedBy === "string" && { keyedBy } }, code);
 }
 
 /** The version of the agent's code that last ran on these data. */
@@ -106,7 +82,6 @@ export async function requireReadable(
     const image = async () =>
       (images ??= byPresentNames(await readData(realFiles, folder, open), grid, box)).get(entry.id);
     const why = await findMisreading(entry, code, {
-      folder,
       writer: manifest[entry.id],
       image,
     });

@@ -10,7 +10,6 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { freePorts } from "../../tests/ports.ts";
 import { temporary } from "../../tests/rigs/embedded.ts";
-import { readGridRecord, writeGridRecord } from "./grid_record.ts";
 import { encodeManifest, fileName, readWriters } from "./manifest_file.ts";
 
 const int = z.int().default(0);
@@ -97,34 +96,20 @@ for (const place of ["box", "boxes", "shard"]) {
     using site = new Site(place);
     await (await site.start({ field: "draft" })).stop();
     assertEquals(await site.add({ input: "amount" }), 1);
-    await site.assertRefused({ field: "score" }, 'have the field "points"');
+    await site.assertRefused({ field: "score" }, 'lacks "points", where entity "ann" has a value');
     assertEquals(await site.add({}, true), 2);
-    await site.assertRefused({ input: "amount" }, 'pending activity pay has the field "cents"');
-    assertEquals(await site.add(), 3);
+    await site.assertRefused({ input: "sum" }, 'activity pay lacks "cents"');
+    // This code has run before, so it is a rollback.
+    assertEquals(await site.add({ input: "amount" }), 3);
   });
 }
 
 for (const place of ["box", "boxes"]) {
-  Deno.test(`a start refuses another keyedBy for the data of 0.6.0: ${place}`, async () => {
+  Deno.test(`another keyedBy takes a step: ${place}`, async () => {
     using site = new Site(place);
     await site.add();
-    site.forgetMeanings();
-    writeGridRecord(site.journal, { ...readGridRecord(site.journal), keyedBy: { it: "user" } });
-    await site.assertRefused({ keyedBy: "team" }, 'from "user" to "team"');
-    assertEquals(await site.add({ keyedBy: "team", version: 2 }), 1);
-  });
-}
-
-for (const place of ["box", "boxes"]) {
-  Deno.test(`a start refuses a rename and a repeated upgrade for the data of 0.6.0: ${place}`, async () => {
-    using site = new Site(place);
-    const upgrade = (old) => ({ points: old.points * 100 });
-    await site.add();
-    assertEquals(await site.add({ version: 2, upgrade }), 101);
-    site.forgetMeanings();
-    await site.assertRefused({ version: 2, upgrade, field: "score" }, 'have the field "points"');
-    await site.assertRefused({ version: 3, upgrade }, "Start once with the code of version 2");
-    assertEquals(await site.add({ version: 2, upgrade }), 102);
+    await site.assertRefused({ keyedBy: "team", version: 2 }, 'from "user" to "team"');
+    assertEquals(await site.add({ keyedBy: "team", version: 2, upgrade: (old) => old }), 1);
   });
 
   Deno.test(`a start refuses a renamed input of a workflow while a run is open: ${place}`, async () => {
@@ -144,7 +129,7 @@ for (const place of ["box", "boxes"]) {
     });
     await site.ask(taking("draft"), { type: "start", key: "a", input: { draft: 1 }, wait: true });
     await site.ask(taking("cents"), { type: "start", key: "b", input: { cents: 5 }, wait: false });
-    await site.assertRefused(taking("amount"), 'pending run has the field "cents"');
+    await site.assertRefused(taking("amount"), 'input lacks "cents", where the open run "b"');
   });
 }
 
@@ -152,22 +137,25 @@ Deno.test("a start accepts the first upgrade of the data of 0.6.0", async () => 
   using site = new Site("boxes");
   await site.add({ version: 2 });
   site.forgetMeanings();
-  const upgrade = (old) => ({ points: old.points * 100 });
+  const upgrade = { 3: (old) => ({ points: old.points * 100 }) };
   assertEquals(await site.add({ version: 3, upgrade }), 101);
 });
 
-Deno.test("a reload refuses an upgrade that an earlier reload has run", async () => {
+Deno.test("a reload runs no step twice, and refuses a rename", async () => {
   using site = new Site("box");
   await site.add();
   const upgrade = (old) => ({ points: old.points * 100 });
   {
     await using running = await site.start();
-    const reload = (version) =>
-      running.box.replace("wallet", { definition: codeOf({ version, upgrade }) });
+    const reload = (version, field?) =>
+      running.box.replace("wallet", {
+        definition: codeOf({ version, field, upgrade: { 2: upgrade } }),
+      });
     await reload(2);
-    await assertRejects(() => reload(3), Error, "would run again");
+    await assertRejects(() => reload(3, "score"), Error, 'lacks "points"');
+    await reload(3);
   }
-  assertEquals(await site.add({ version: 2, upgrade }), 101);
+  assertEquals(await site.add({ version: 3, upgrade: { 2: upgrade } }), 101);
 });
 
 Deno.test("a start refuses the next upgrade while an entity still needs the last one", async () => {
@@ -177,37 +165,9 @@ Deno.test("a start refuses the next upgrade while an entity still needs the last
     throw new Error("a bug");
   };
   await (await site.start({ version: 2, upgrade })).stop();
-  const next = { version: 3, upgrade: (old) => ({ points: old.points * 10 }) };
-  await site.assertRefused(next, "still need the upgrade() of version 2");
-  const both = (old, from) => ({ points: old.points * (from < 2 ? 1000 : 10) });
-  await site.assertRefused({ version: 2 }, "still need the upgrade() of version 2");
+  const next = { version: 3, upgrade: { 3: (old) => ({ points: old.points * 10 }) } };
+  await site.assertRefused(next, "still need the step to version 2");
+  const both = { 2: (old) => ({ points: old.points * 100 }), ...next.upgrade };
+  await site.assertRefused({ version: 2 }, "still need the step to version 2");
   assertEquals(await site.add({ version: 3, upgrade: both }), 1001);
-});
-
-Deno.test("a start refuses another apply that makes NaN, but not the apply that has stored it", async () => {
-  const tillOf = (apply) => ({
-    definition: defineAgent({
-      type: "wallet",
-      protocol: { add: z.object({}), has: z.object({ sum: z.string() }) },
-      requests: { add: "has" },
-      activities: { pay: { input: z.null(), output: z.null() } },
-      record: z.looseObject({}),
-      durable: () => ({ total: 0 }),
-      apply,
-      on: {
-        add({ durable }, _, ctx) {
-          ctx.append({ cents: 5 });
-          ctx.answer({ type: "has", sum: String(durable.total) });
-        },
-      },
-    }),
-  });
-  const cents = tillOf((durable, record) => void (durable.total += record.cents));
-  const euros = tillOf((durable, record) => void (durable.total += record.euros));
-  using site = new Site("box");
-  assertEquals(await site.add(cents), "5");
-  await site.assertRefused(euros, 'makes NaN of the stored records, in "total"');
-  assertEquals(await site.add(cents), "10");
-  using other = new Site("box");
-  assertEquals([await other.add(euros), await other.add(euros)], ["NaN", "NaN"]);
 });

@@ -1,6 +1,5 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { toFileUrl } from "@std/path";
-import { upgradeSourceOf } from "../../core/meaning/upgrade_source.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { tokensOf } from "../../core/text/tokens.ts";
 import { Folder } from "../../tests/rigs/boxes.ts";
@@ -255,27 +254,4 @@ export default ({ total, note }: any) => ({ large: total > limit, rank: rank(tot
   const [byDeno, byEsbuild] = both.map((each) => String(each.default));
   assertStringIncludes(byEsbuild, "import_lib.rank");
   assertEquals(tokensOf(byEsbuild), tokensOf(byDeno));
-});
-
-Deno.test("an upgrade has the same digests, whether Deno or esbuild has compiled it", async () => {
-  using folder = folderOf({
-    "lib.ts": "export const unit = 3;",
-    "main.ts": `import { unit } from "./lib.ts";
-export const price = 1, item = 2;
-export default [
-  (old: any) => ({ ...old, price: old.price * 1.10 }),
-  (old: any) => ({ ...old, price: old.price * 0.01 }),
-  (old: any) => ({ ...old, price: old.price * 0.001 }),
-  ({ price, ...rest }: any) => ({ ...rest, unit, price: price * 100 }),
-  ({ price1, price2 }: any) => ({ price1: price1 * 100, price2 }),
-  ({ price1, price2 }: any) => ({ price2: price2 * 100, price1 }),
-  (old: any) => ({ items: old.items.map((item: any) => ({ ...item, size: item.size * 2 })) }),
-];`,
-  });
-  const sourcesIn = async (generation?: Generation) =>
-    (await importFromProject(`${folder.path}/main.ts`, undefined, generation)).default
-      .map(upgradeSourceOf);
-  const byDeno = await sourcesIn();
-  assertEquals(await sourcesIn(new Generation()), byDeno);
-  assertEquals(new Set(byDeno.map(({ calculations }) => calculations.join())).size, byDeno.length);
 });

@@ -44,6 +44,7 @@ const phrases: {
       ? `indexed ${indexed}`
       : `builds its index (${indexed} of ${entities}${describeWaitingLists(indexing)})`,
   ],
+  storesDefaults: () => ["has defaults to store"],
   holdsWork: () => ["holds its activities"],
   holdsBackQuestionsOf: (agents) => [`holds back questions of ${agents} (too many are open)`],
   subscribers: asField("subscribers"),

@@ -121,7 +121,6 @@ export async function checkData(
           const pass = { tell, fields: fields.begin(entry, data) };
           verdict = { ...verdict, ...tryAgent(entry, definitions, data, pass) };
           const written = {
-            folder: journal,
             writer: manifest[entry.id],
             image: () => Promise.resolve(image),
           };

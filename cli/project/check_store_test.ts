@@ -62,7 +62,7 @@ Deno.test("checkData() makes all checks of stored and journaled entities in its 
     40,
   ]]);
   assertEquals((await check(note({ fields: { title: text } }))).changes, [
-    ["lost", "text", 40],
+    ["unused", "text", 40],
     ["default", "title", 40],
   ]);
   const upgrade = (old) => {

@@ -5,11 +5,7 @@ import { placedLike } from "../../core/config/change/placed.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { type Rehearsal, rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
-import type {
-  ChangeBaseline,
-  RehearsalBaseline,
-  UpgradeBaseline,
-} from "../../sim/report/repeat_command.ts";
+import type { ChangeBaseline, RehearsalBaseline } from "../../sim/report/repeat_command.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
@@ -47,7 +43,7 @@ export async function loadRehearsal(
   const old = await readSimulatedGrid(from, call);
   try {
     const { scenario, notices } = "from" in origin
-      ? await loadUpgrade(old, next, origin)
+      ? await loadUpgrade(old, next)
       : await loadChange(old, next, origin);
     if (!call.has("worker")) { for (const notice of notices) printError(`ovid: ${notice}`); }
     return scenario;
@@ -79,7 +75,6 @@ async function loadChange(
 async function loadUpgrade(
   before: SimulatedFile,
   after: SimulatedFile,
-  { acceptedLosses }: UpgradeBaseline,
 ): Promise<Rehearsal> {
   const watch = new HandlerWatch();
   const next = await loadWatched(after, watch);
@@ -95,7 +90,6 @@ async function loadUpgrade(
     // The old simulation's modules are not loaded: only a workload that the grid file itself
     // describes says what old clients send.
     simulation: checkSimulation(before.draft, before.source, before.lookUp).simulation,
-    acceptedLosses,
   });
   return { scenario, notices: [...notices, ...sameCodeNotice(before, after)] };
 }

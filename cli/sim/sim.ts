@@ -88,13 +88,11 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
   alternatives: [["guided", "steps"], ["from", "apply-to"]],
-  repeatable: ["accept-loss", "accept-untested"],
+  repeatable: ["accept-untested"],
   flags: {
     "--seed N": "Seed of a comparison, or in place of SEED; default: random",
     "--from OLD_GRID":
       "Rehearse an upgrade: start with the code of OLD_GRID, and upgrade the boxes one by one",
-    "--accept-loss FIELD,...":
-      "With --from: let the upgrade lose these fields, each PATH or AGENT:PATH",
     "--apply-to GRID": "Rehearse `ovid apply`: start with GRID, and change it while it runs",
     "--lost BOX,...": "With --apply-to: these boxes go down for good before the change",
     "--idle": "With --apply-to: make the change without clients and invariants",
@@ -187,13 +185,11 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
 function readOrigin(call: ParsedArguments): RehearsalBaseline | undefined {
   const from = call.value("from");
   const to = call.value("apply-to");
-  if (from === undefined) refuseFlags(call, ["accept-loss"], "without --from OLD_GRID");
   if (to !== undefined) {
     return { to, lost: call.value("lost")?.split(",") ?? [], isIdle: call.has("idle") };
   }
   refuseFlags(call, ["lost", "idle"], "without --apply-to GRID");
-  const acceptedLosses = call.value("accept-loss")?.split(",") ?? [];
-  return from === undefined ? undefined : { from, acceptedLosses };
+  return from === undefined ? undefined : { from };
 }
 
 /** Builds the batch from the flags that say how many seeds run, and how. */

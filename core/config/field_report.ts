@@ -2,22 +2,21 @@
 
 import { printable } from "../text/escape.ts";
 import type { FieldImpact, FieldReport } from "../schema/field_check/tally.ts";
-import { omissionAdvice } from "../schema/updates/upgrade_errors.ts";
-import { plural, quote, shellWord } from "../text/wording.ts";
+import { leftoverAdvice, omissionAdvice } from "../schema/updates/upgrade_errors.ts";
+import { plural, quote } from "../text/wording.ts";
 
 /** What happens, said of one entity and of several. */
 const effects: Readonly<Record<FieldImpact["kind"], readonly [string, string]>> = {
   default: ["gains the default", "gain the default"],
-  lost: ["loses its value", "lose their values"],
-  overwritten: ["loses its value to upgrade()", "lose their values to upgrade()"],
+  unused: ["has a value that the schema lacks", "have a value that the schema lacks"],
+  dropped: ["gives up this field in upgrade", "give up this field in upgrade"],
+  leftover: ["would fail", "would fail"],
   reset: ["would fail", "would fail"],
   misfit: ["does not fit", "do not fit"],
 };
 
-/** @param option The name of the option that accepts a loss. */
 export function describeFields(
   { agent, isKeyed, entities, changes }: FieldReport,
-  option: string,
 ): string {
   const [one, several] = isKeyed ? ["entity", "entities"] : ["state", "states"];
   const counted = (count: number): string => plural(count, one, several);
@@ -27,26 +26,17 @@ export function describeFields(
     const more = count > keys.length ? ", ..." : "";
     const named = isKeyed || entities > 1 ? ` (${keys.map(quote).join(", ")}${more})` : "";
     const line = `  ${path}: ${counted(count)} ${effects[kind][count === 1 ? 0 : 1]}${named}`;
-    if (verdict === "refused") return [line, `    error: ${adviceFor(agent, change, option)}`];
-    return [verdict === "accepted" ? `${line}, accepted` : line];
+    return verdict === "refused" ? [line, `    error: ${adviceFor(change)}`] : [line];
   });
   return [`${agent}: ${counted(entities)} checked${effect}`, ...lines].map(printable).join("\n");
 }
 
-function adviceFor(
-  agent: string,
-  { kind, path, detail, renamedTo = [] }: FieldImpact,
-  option: string,
-): string {
-  const convert = "Convert it in upgrade(), under a higher version than the data have";
-  const accept = `If the fields are unrelated, drop this one there, and pass ${option} ${
-    shellWord(`${agent}:${path}`)
-  }`;
-  if (kind === "misfit") {
-    return `it ${detail ?? "has a wrong type"}. ${convert}, or let the schema accept it`;
+function adviceFor({ kind, detail }: FieldImpact): string {
+  if (kind === "reset") return `upgrade() omits this field. ${omissionAdvice}`;
+  if (kind === "leftover") {
+    return `upgrade() returns this field, which the schema lacks. ${leftoverAdvice}`;
   }
-  if (kind === "reset") {
-    return `upgrade() omits this field. ${omissionAdvice}`;
-  }
-  return `this looks like a rename to ${renamedTo.join(" or ")}. ${convert}. ${accept}`;
+  return `it ${
+    detail ?? "has a wrong type"
+  }. Convert it in a step of upgrade, under a higher version than the data have, or let the schema accept it`;
 }

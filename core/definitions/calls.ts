@@ -72,6 +72,14 @@ export function declaredQuestions(asker: Asker): DeclaredQuestion[] {
   ].filter((question) => question !== undefined);
 }
 
+/** Questions by their types, or by their full names where several have one type. So a change from `asks` to `calls` keeps a name. */
+export function namesOfQuestions(all: readonly DeclaredQuestion[]): Map<string, DeclaredQuestion> {
+  const byType = Map.groupBy(all, ({ type }) => type);
+  return new Map(
+    all.map((each) => [byType.get(each.type)?.length === 1 ? each.type : each.name, each]),
+  );
+}
+
 /**
  * A message as the handler of a question's answer gets it; undefined if it has another type. Any
  * answer will do in place of `done`: the receiver may have stored it before its request became `null`.

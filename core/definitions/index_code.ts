@@ -46,11 +46,6 @@ const builtIn = ("const let var return if else for of in new typeof instanceof v
   "true false null undefined Infinity Array BigInt Boolean Date JSON Map Math Number Object Set String")
   .split(" ");
 
-/** The calls and statements that hide no change of their argument. */
-const transparent = "parse safeParse structuredClone stringify assign keys hasOwn if return".split(
-  " ",
-);
-
 /** The names of the language whose results may depend on the time zone or the locale. */
 const localName =
   /^(Date|Intl|\w*[lL]ocale\w*|to(Date|Time)?String|[gs]et(FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset))$/;
@@ -141,11 +136,10 @@ export function changedFields(
 ): string[] {
   if (before === undefined || definition.index === undefined) return [anyField];
   const codes = fieldCodesOf(definition);
-  const { updates, entity } = definition.derived ?? {};
-  const upgrade = tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade));
-  if (before.version !== definition.version && delegates(upgrade)) return [anyField];
   const isNewVersion = before.version !== definition.version;
-  const written = isNewVersion ? writtenIn(upgrade) : new Set<string>();
+  // A step may write any field. The `upgrade` of a workflow is Ovid's own, and has no steps.
+  if (definition.derived?.upgradeSteps?.some((to) => to > before.version)) return [anyField];
+  const written = new Set<string>();
   const defaults = defaultsOf(definition);
   const surroundings = surroundingsOf(definition, before);
   const redefaulted = [...defaults.keys(), ...before.defaults?.keys() ?? []]
@@ -241,41 +235,6 @@ function boundIn(pattern: Tokens): string[] {
     return false;
   };
   return variablesIn(pattern.filter((token, at) => !isName(token) || !isDefault(at)));
-}
-
-/** Whether an upgrade gives its whole state to another function, other than to check or copy it, or to compute one property. */
-function delegates(tokens: Tokens): boolean {
-  const { parameters: [state], body } = splitFunction(tokens);
-  return body.some((token, end) => {
-    if (token !== ")") return false;
-    const open = openerOf(body, end);
-    const callee = body[open - 1] ?? "";
-    if (callee !== "]" && (!isName(callee) || transparent.includes(callee))) return false;
-    const isForProperty = body[open - 2] === ":" && beginsEntry(body, open - 3);
-    return !isForProperty &&
-      splitTokens(body.slice(open + 1, end), ",").some((argument) => argument.join("") === state);
-  });
-}
-
-/** The properties that a function sets, other than by `name: old.name`. */
-function writtenIn(tokens: Tokens): Set<string> {
-  const isWritten = (token: string, at: number) => {
-    if (tokens[at - 1] === "." || tokens[at - 1] === "[") return isChangedInPlace(tokens, at);
-    const after = tokens.slice(at + 1, at + 6).join("");
-    const isCopied = /^:[\w$]+\.([\w$]+)[,}]/.exec(after)?.[1] === token;
-    return beginsEntry(tokens, at) && /^[:,}]/.test(after) && !isCopied;
-  };
-  return new Set(tokens.filter(isWritten).map(unquoted).filter(isName));
-}
-
-/** Whether a property, or an element of it, is assigned, deleted, or changed by a method. */
-function isChangedInPlace(tokens: Tokens, at: number): boolean {
-  const before = tokens.slice(Math.max(0, at - 12), at).join(" ");
-  if (/(delete|\+ \+|- -|assign \()( [\w$]+( \?)? [.[])+$/.test(before)) return true;
-  const after = tokens.slice(at + (tokens[at - 1] === "[" ? 2 : 1), at + 40).join("")
-    .replace(/^(\[([^[\]]|\[[^[\]]*\])*\]|\.length)*/, "");
-  return /^(([-+*/%?|&^]*|<<|>>>?)=(?!=)|\+\+|--)/.test(after) ||
-    /^\??\.(push|pop|shift|unshift|splice|sort|reverse|fill|add|set\w*|delete|clear)\(/.test(after);
 }
 
 const beginsEntry = (tokens: Tokens, at: number): boolean =>

@@ -49,41 +49,6 @@ Deno.test("another source changes only the fields that it concerns", () => {
   ) assertEquals(changed(plain, { index }), fields, index);
 });
 
-Deno.test("an upgrade changes the fields that it sets, and none that it only reads or copies", () => {
-  for (
-    const [upgrade, fields] of [
-      ["(old) => ({ ...old, name: old.customer, isOpen: old.status === 'open' })", ""],
-      ["(old) => ({ customer: old.customer, status: old.state })", "status"],
-      ["(old) => ({ ...before.parse(old), total: totalOf(old) })", ""],
-      ["(old, from) => from < 2 ? old : migrate(old)", "*"],
-      ["(old, from) => steps.slice(from).reduce((state, step) => step(state), old)", "*"],
-      ["({ buyer: customer, ...rest }) => ({ ...rest, customer })", "customer"],
-      ["(old) => { if (old.n > 9) old.status = 'big'; return old; }", "status"],
-      ["(old) => { old['status'] ??= 'new'; delete old.customer; return old; }", "customer,status"],
-    ]
-  ) assertEquals(changed(plain, { upgrade }), fields, upgrade);
-});
-
-Deno.test("an upgrade changes a field whose contents it changes in place", () => {
-  for (
-    const statement of [
-      "old.tags[0] = 'a'",
-      "old.tags[old.at[1]] += 1",
-      "old.tags.length = 0",
-      "old.tags?.push('a')",
-      "old.tags.clear()",
-      "old.tags.reverse()",
-      "++old.tags",
-      "old.tags **= 2",
-      "delete old.more.tags",
-      "Object.assign(old.tags, { a: 1 })",
-    ]
-  ) {
-    const upgrade = `(old) => { if (old.at <= 1 || old.at >= 9) ${statement}; return old; }`;
-    assertEquals(changed("({ tags, at }) => ({ tags, at })", { upgrade }), "tags", statement);
-  }
-});
-
 Deno.test("the text of a template counts as text, with its spaces and slashes", () => {
   const indexWith = (template) => `({ a, b }) => ({\nc: \`${template}\`,\nb })`;
   for (const [before, after] of [["${a} ${b}", "${a}${b}"], ["//x/${a}", "//y/${a}"]]) {
@@ -174,13 +139,9 @@ Deno.test("adding, editing or removing search changes only the text", () => {
   );
 });
 
-Deno.test("a new version changes the text if search uses an outside name or an upgraded field", () => {
-  const upgrading = (upgrade) => ({ version: 2, derived: { entity: { upgrade } } });
-  assertEquals(changedWith({ search: titled }, upgrading("(s) => ({ ...s, body: '' })")), "");
-  assertEquals(
-    changedWith({ search: titled }, upgrading("(s) => ({ ...s, title: '' })")),
-    "(search)",
-  );
+Deno.test("a new version changes the text if search uses an outside name or a step runs", () => {
+  const stepTo = (to) => ({ version: 3, derived: { upgradeSteps: [to] } });
+  assertEquals([1, 3].map((to) => changedWith({ search: titled }, stepTo(to))), ["", "*"]);
   assertEquals(changedWith({ search: "(s) => clean(s.title)" }, { version: 2 }), "(search)");
   // Only `index` declares this name.
   assertEquals(changedWith({ search: "(s) => status(s.title)" }, { version: 2 }), "(search)");

@@ -274,6 +274,11 @@ export class CommitPath {
     this.#advance();
   }
 
+  /** Whether the snapshot that {@linkcode compact} has asked for is yet to end. */
+  get owesSnapshot(): boolean {
+    return !this.#closed && (this.#mustCompact || this.#compacting);
+  }
+
   /** How many batches of effects wait for an fsync. */
   get held(): number {
     return this.#held.length;

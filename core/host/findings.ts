@@ -23,6 +23,8 @@ export type AgentFindings = ReplicaFindings & SweepFindings & {
   readonly indexed?: number;
   /** The index fields that are being built, so that lists by them wait; `["*"]` for all. */
   readonly indexing?: readonly string[];
+  /** Set while it stores the defaults that its entities show. */
+  readonly storesDefaults?: true;
   /** Set if a restore holds all its activities. */
   readonly holdsWork?: true;
   /** Why its store cannot be read or written. */
@@ -98,6 +100,7 @@ export const flatNames: { readonly [name in keyof AgentFindings]-?: string } = {
   unsettled: "unsettled",
   upgraded: "upgraded",
   toUpgrade: "toUpgrade",
+  storesDefaults: "ovid.storesDefaults",
   outdated: "outdated",
   unindexed: "unindexed",
   duplicate: "ovid.duplicate",

@@ -66,6 +66,7 @@ export function rollOut(world: World, steps: readonly UpgradeStep[], count: Coun
     }
     if (current === undefined || !("box" in event) || event.box !== current.act.box) return;
     if (event.kind === "crash") startLater(current);
+    else if (event.kind === "start" && world.oldBoxes.includes(event.box)) stopAgain(current);
     else if (event.kind === "start") planNext();
   });
   planNext();
@@ -86,6 +87,13 @@ export function rollOut(world: World, steps: readonly UpgradeStep[], count: Coun
     if (!world.isUp(box)) startLater(step);
     else if (kind === "stop") world.stop(box);
     else world.crash(box, kind === "kill" ? "written" : "synced");
+  }
+
+  /** A box with records for an `apply` that has changed starts the old code once more. A graceful stop folds them. */
+  function stopAgain(step: UpgradeStep): void {
+    current = undefined;
+    const again = { ...step, act: { ...step.act, kind: "stop" } } as const;
+    world.at((world.nowUs + step.forUs) / 1000, () => begin(again));
   }
 
   function startLater(step: UpgradeStep): void {

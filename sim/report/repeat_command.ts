@@ -26,13 +26,10 @@ export interface ChangeBaseline {
   readonly isIdle: boolean;
 }
 
-/** The grid that an upgrade begins with, and the fields whose values it may lose. */
+/** The grid that an upgrade begins with. */
 export interface UpgradeBaseline {
   readonly from: string;
-  readonly acceptedLosses: readonly string[];
 }
-
-export const acceptLossFlag = "--accept-loss";
 
 /** What a rehearsal begins with: the old grid of an upgrade, or that of a change. */
 export type RehearsalBaseline = UpgradeBaseline | ChangeBaseline;
@@ -40,9 +37,7 @@ export type RehearsalBaseline = UpgradeBaseline | ChangeBaseline;
 /** The arguments of `ovid sim` that name the origin of a rehearsal. */
 export function originArguments(from: RehearsalBaseline | undefined): string[] {
   if (from === undefined) return [];
-  if ("from" in from) {
-    return ["--from", from.from, ...from.acceptedLosses.flatMap((loss) => [acceptLossFlag, loss])];
-  }
+  if ("from" in from) return ["--from", from.from];
   const { to, lost, isIdle } = from;
   const flags = [...lost.length > 0 ? ["--lost", lost.join(",")] : [], ...isIdle ? ["--idle"] : []];
   return ["--apply-to", to, ...flags];

@@ -642,7 +642,7 @@ class Run {
   }
 }
 
-const upgradeAdvice = "The new code raises `version`, so it needs upgrade(durable, fromVersion), " +
+const upgradeAdvice = "The new code raises `version`, so it needs a step in `upgrade`, " +
   "which converts the old state";
 
 /** The failure for the note `replicas.differ`. */

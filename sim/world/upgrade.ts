@@ -8,6 +8,8 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentsOf, type Grid } from "../../core/grid/grid.ts";
+import { hasRecordsToApply } from "../../core/host/store/open.ts";
+import type { Stores } from "../../core/store.ts";
 import { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
@@ -57,6 +59,24 @@ export function isNewerData(error: unknown): boolean {
 export function refusal(box: BoxId, error: unknown): RunFailure {
   const text = `The new code refuses the data of box ${box}: ${messageOf(error)}`;
   return new RunFailure("safety", { kind: "upgrade", subject: "start", text }, { cause: error });
+}
+
+/** Whether the new code has another `apply` for an agent on this box alone, whose journal has records for it. */
+export function hasUnfoldedRecords(
+  box: BoxId,
+  { images, stores }: {
+    readonly images: ReadonlyMap<AgentId, DurableImage>;
+    readonly stores: Stores;
+  },
+  old: Code,
+  next: Code,
+): boolean {
+  return agentsOf(next.grid, box).some(({ id, type }) => {
+    const before = old.definitions.get(old.grid.agents.get(id)?.type ?? "")?.derived?.applyDigest;
+    const after = next.definitions.get(type)?.derived?.applyDigest;
+    return before !== undefined && after !== undefined && before !== after &&
+      hasRecordsToApply(images.get(id), stores);
+  });
 }
 
 /**

@@ -1,178 +1,164 @@
-// The code of a wallet, and the edits that a careful or a careless author makes to it. Each wallet holds whole euros, in
-// a field and a unit that the code chooses. So the model needs to know neither.
+// The code of an agent whose entities hold some numbers, and the edits that a careful or a careless author makes to it.
 
 import * as v from "valibot";
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import type { Dice } from "../rigs/schemas/shapes.ts";
 
-/** What one version does to the field of the one before. */
-interface Step {
-  readonly version: number;
-  readonly from: string;
-  readonly to: string;
-  readonly factor: number;
+/** What one step of `upgrade` does: it drops some fields, and then multiplies one and moves it. */
+export interface Step {
+  readonly drops: readonly string[];
+  readonly move?: { readonly from: string; readonly to: string; readonly factor: number };
+  readonly style: "plain" | "condition" | "helper";
 }
 
 export interface Code {
   readonly version: number;
-  /** The field of a message that has the wallet's key; undefined without `keyedBy`. */
+  /** The field of a message that has the key; undefined without `keyedBy`. */
   readonly keyedBy: string | undefined;
-  /** The field that `keyedBy` should name. */
-  readonly owner: string;
-  readonly field: string;
-  readonly isNested: boolean;
-  readonly unit: number;
-  /** Each has the wallet's euros, or its default. It is a string if its name begins with `text`. */
-  readonly extras: readonly string[];
-  /** The extra that was removed last, and the version at that time. */
-  readonly removed?: { readonly name: string; readonly version: number } | undefined;
-  /** The extras that may be out of date, since their removal was undone. */
-  readonly outdated: readonly string[];
-  readonly steps: readonly Step[];
-  readonly readsVersion: boolean;
-  /** Whether the `upgrade` converts only a state that has the old field. */
-  readonly isIdempotent: boolean;
-  readonly layout: number;
+  /** Where the numbers are: in the state itself, in an object, or in the only item of a list. */
+  readonly place: "top" | "object" | "list";
+  /** The default of each field; null if it is optional. */
+  readonly fields: Readonly<Record<string, number | null>>;
+  readonly steps: Readonly<Record<number, Step>>;
   readonly library: "zod" | "valibot";
 }
 
-export function drawCode(dice: Dice): Code {
-  return {
-    version: 1,
-    keyedBy: dice.pick(["user", "user", undefined]),
-    owner: "user",
-    field: "sum",
-    isNested: dice.pick([false, true]),
-    unit: 1,
-    extras: ["note"],
-    outdated: [],
-    steps: [],
-    readsVersion: false,
-    isIdempotent: false,
-    layout: 0,
-    library: "zod",
+export const drawCode = (dice: Dice): Code => ({
+  version: 1,
+  keyedBy: dice.pick(["user", "user", undefined]),
+  place: dice.pick(["top", "object", "list"] as const),
+  fields: { sum: 0, note: null },
+  steps: {},
+  library: "zod",
+});
+
+function withMove(numbers, { from, to, factor }) {
+  const { [from]: value, ...rest } = numbers;
+  return value === undefined ? rest : { ...rest, [to]: value * factor };
+}
+
+function stepOf({ drops, move, style }: Step, place: Code["place"]) {
+  const convert = (numbers) => {
+    for (const name of drops) delete numbers[name];
+    if (move === undefined) return numbers;
+    if (style === "helper") return withMove(numbers, move);
+    const { [move.from]: value, ...rest } = numbers;
+    if (style === "condition") {
+      return { ...rest, [move.to]: value > 0 ? value * move.factor : value };
+    }
+    return Object.assign(rest, value !== undefined && { [move.to]: value * move.factor });
   };
+  if (place === "top") return convert;
+  return (old) =>
+    place === "object" ? { box: convert(old.box) } : { lines: old.lines.map(convert) };
 }
 
-/** The `upgrade` of some code, in one of the layouts that authors and formatters give it. */
-function upgradeOf({ steps, readsVersion, isIdempotent, isNested, layout }: Code): unknown {
-  const [old, quote, gap] =
-    [["old", '"', " "], ["stored", "'", "\n  /* a comment */ "]][layout % 2];
-  const holder = isNested ? `${old}[${quote}box${quote}]` : old;
-  const statements = steps.map(({ version, from, to, factor }) => {
-    const body = `const { ${from}, ...rest } = ${holder};${gap}` +
-      `${holder} = { ...rest, ${to}: ${from} * ${factor}${layout % 2 ? "," : ""} };`;
-    if (isIdempotent) return `if (${quote}${from}${quote} in ${holder}) { ${body} }`;
-    return readsVersion ? `if (from < ${version}) { ${body} }` : body;
-  });
-  const parameters = readsVersion ? `${old}, from` : layout === 3 ? `${old}, _from` : old;
-  const head = layout < 2 ? `(${parameters}) =>` : `function (${parameters})`;
-  return new Function(`return ${head} {${gap}${statements.join(gap)} return ${old}; }`)();
-}
-
-const isText = (name: string): boolean => name.startsWith("text");
-
-function schemaOf({ field, isNested, extras, library }: Code) {
-  const object = library === "zod" ? z.object : v.object;
-  const number = library === "zod" ? z.number().default(0) : v.optional(v.number(), 0);
-  const text = library === "zod" ? z.string().default("") : v.optional(v.string(), "");
-  const fields = [field, ...extras].map((name) => [name, isText(name) ? text : number]);
-  const own = object(Object.fromEntries(fields));
-  if (!isNested) return own;
-  return object({ box: library === "zod" ? own.prefault({}) : v.optional(own, {}) });
+function schemaOf({ fields, place, library }: Code) {
+  const isZod = library === "zod";
+  const object = isZod ? z.object : v.object;
+  const numberOf = (value) =>
+    isZod
+      ? value === null ? z.number().optional() : z.number().default(value)
+      : v.optional(v.number(), value ?? undefined);
+  const own = object(
+    Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, numberOf(value)])),
+  );
+  if (place === "top") return own;
+  if (place === "object") return object({ box: isZod ? own.prefault({}) : v.optional(own, {}) });
+  return object({ lines: isZod ? z.array(own).default([]) : v.optional(v.array(own), []) });
 }
 
 const protocol = {
-  add: z.looseObject({ euros: z.int() }),
-  has: z.object({ euros: z.number(), stale: z.array(z.string()) }),
+  set: z.looseObject({ numbers: z.record(z.string(), z.number()).optional() }),
+  has: z.object({ numbers: z.record(z.string(), z.number()) }),
 };
 
 export function definitionOf(code: Code): AgentDefinition {
-  const { version, keyedBy, field, isNested, unit, steps, extras, outdated } = code;
+  const { version, keyedBy, place, fields, steps } = code;
+  const table = Object.entries(steps).map(([to, step]) => [to, stepOf(step, place)]);
+  const numbersIn = (state) => ({ top: state, object: state.box, list: state.lines?.[0] })[place];
   return defineAgent({
-    type: "wallet",
+    type: "numbers",
     version,
     ...keyedBy && { keyedBy },
     protocol,
-    requests: { add: "has" },
+    requests: { set: "has" },
     durable: schemaOf(code),
-    ...steps.length > 0 && { upgrade: upgradeOf(code) },
+    ...table.length > 0 && { upgrade: version === 2 ? table[0][1] : Object.fromEntries(table) },
     on: {
-      add({ durable }, { euros }, ctx) {
-        const own = isNested ? durable.box : durable;
-        const stale = extras.filter((name) =>
-          !outdated.includes(name) && ![0, own[field] / unit].includes(Number(own[name]))
-        );
-        const sum = own[field] + euros * unit;
-        const copies = extras.map((name) => [name, isText(name) ? `${sum / unit}` : sum / unit]);
-        const fields = { [field]: sum, ...Object.fromEntries(copies) };
-        if (euros > 0) ctx.update(isNested ? { box: fields } : fields);
-        ctx.answer({ type: "has", euros: sum / unit, stale });
+      set(state, { numbers }, ctx) {
+        const next = { ...numbersIn(state.durable), ...numbers };
+        if (numbers) {
+          ctx.update({ top: numbers, object: { box: next }, list: { lines: [next] } }[place]);
+        }
+        const shown = Object.entries(numbersIn(state.durable) ?? {})
+          .filter(([name, value]) => name in fields && value !== undefined);
+        return { numbers: Object.fromEntries(shown) };
       },
     },
   });
 }
 
-/** @param name A name that no code has used. */
-type Edit = (code: Code, name: string, dice: Dice) => Partial<Code> | undefined;
+/** What an author knows when editing. */
+export interface Situation {
+  readonly code: Code;
+  /** A name that no code has used. */
+  readonly name: string;
+  /** One of the code's fields. */
+  readonly field: string;
+  /** Other code that has run under this version. */
+  readonly earlier: Code | undefined;
+  /** The fields that earlier code had, and this code lacks. */
+  readonly removed: readonly string[];
+  readonly dice: Dice;
+}
 
-/** Raises the version, and keeps only an `upgrade` that can tell versions apart. */
-const raised = ({ version, steps, readsVersion }: Code) => (
-  { version: version + 1, steps: readsVersion ? steps : [] }
+const without = (fields: Code["fields"], name: string): Code["fields"] =>
+  Object.fromEntries(Object.entries(fields).filter(([each]) => each !== name));
+
+const renamed = ({ code: { fields }, field, name }: Situation): Code["fields"] => (
+  { ...without(fields, field), [name]: fields[field] }
 );
 
-function converted(code: Code, to: string, readsVersion: boolean): Partial<Code> {
-  const { version, steps } = raised(code);
-  // Each version has a factor of its own, so no two steps are the same.
-  const step = { version, from: code.field, to, factor: version };
-  const all = [...readsVersion ? steps : [], step];
-  const unit = code.unit * version;
-  return { version, readsVersion, isIdempotent: false, steps: all, field: to, unit };
+function withStep({ code, removed, dice }: Situation, step: Partial<Step>): Partial<Code> {
+  const version = code.version + 1;
+  const style = dice.pick(["plain", "condition", "helper"] as const);
+  return { version, steps: { ...code.steps, [version]: { drops: removed, style, ...step } } };
 }
 
-/** Raises the version, and keeps an `upgrade` that ignores it. */
-function kept({ version, steps, readsVersion }: Code, dice: Dice): Partial<Code> | undefined {
-  if (steps.length === 0 || readsVersion) return undefined;
-  return { version: version + 1, layout: dice.upTo(3) };
-}
-
-export const rightEdits: Record<string, Edit> = {
-  "add a field": ({ extras }, name) => ({ extras: [...extras, name] }),
-  "remove a field": ({ extras: [name, ...extras], version }) =>
-    name === undefined ? undefined : { extras, removed: { name, version } },
-  "undo a removal": ({ extras, outdated, removed, version }) =>
-    removed?.version !== version ? undefined : {
-      extras: [...extras, removed.name],
-      outdated: [...outdated, removed.name],
-      removed: undefined,
-    },
-  "replace a field by one of another type": (code, name) => {
-    const [gone = "", ...rest] = code.extras;
-    return { ...raised(code), extras: [...rest, isText(gone) ? name : `text${name}`] };
-  },
-  "reformat": (_code, _name, dice) => ({ layout: dice.upTo(3) }),
-  "change the library": ({ library }) => ({ library: library === "zod" ? "valibot" : "zod" }),
-  "raise the version": raised,
-  "remove a finished upgrade": () => ({ steps: [] }),
-  "change the unit": (code, _name, dice) => converted(code, code.field, dice.pick([false, true])),
-  "rename with an upgrade": (code, name, dice) => converted(code, name, dice.pick([false, true])),
-  "rename with an idempotent upgrade": (code, name) => (
-    { ...converted(code, name, false), isIdempotent: true }
+/** Whether an edit loses a value depends on the data, so the model decides that. */
+export const edits: Record<string, (situation: Situation) => Partial<Code> | undefined> = {
+  "add a field": ({ code, name, dice }) => (
+    { fields: { ...code.fields, [name]: dice.pick([null, 0, 7]) } }
   ),
-  "raise the version, and keep an idempotent upgrade": (code, _name, dice) =>
-    code.isIdempotent ? kept(code, dice) : undefined,
-  "rename the key": (code, name) =>
-    code.keyedBy === undefined ? undefined : { ...raised(code), keyedBy: name, owner: name },
-};
-
-export const wrongEdits: Record<string, Edit> = {
-  "rename": (_code, field) => ({ field }),
-  "rename, and raise the version": (code, field) => ({ ...raised(code), field }),
-  "key by another field": ({ keyedBy }) => keyedBy === undefined ? undefined : { keyedBy: "team" },
-  "raise the version, and keep the upgrade": (code, _name, dice) =>
-    code.isIdempotent ? undefined : kept(code, dice),
-  "raise the version, and use a removed name again": (code) =>
-    code.removed &&
-    { ...raised(code), extras: [...code.extras, code.removed.name], removed: undefined },
+  "remove a field": ({ code, field }) =>
+    Object.keys(code.fields).length > 1 ? { fields: without(code.fields, field) } : undefined,
+  "rename": (situation) => ({ fields: renamed(situation) }),
+  "change a default": ({ code, field }) => (
+    { fields: { ...code.fields, [field]: (code.fields[field] ?? 0) + 1 } }
+  ),
+  "change the library": ({ code }) => ({ library: code.library === "zod" ? "valibot" : "zod" }),
+  "roll back": ({ earlier }) => earlier,
+  "switch to another branch": ({ earlier, name }) =>
+    earlier && { ...earlier, fields: { ...earlier.fields, [name]: 3 } },
+  "raise the version": ({ code }) => ({ version: code.version + 1 }),
+  "rename, and raise the version": (situation) => (
+    { version: situation.code.version + 1, fields: renamed(situation) }
+  ),
+  "change a unit by a step": (situation) =>
+    withStep(situation, { move: { from: situation.field, to: situation.field, factor: 100 } }),
+  "rename by a step": (situation) => ({
+    ...withStep(situation, { move: { from: situation.field, to: situation.name, factor: 1 } }),
+    fields: renamed(situation),
+  }),
+  "forget a rename in a step": (situation) => (
+    { ...withStep(situation, {}), fields: renamed(situation) }
+  ),
+  "remove the finished steps": ({ code }) =>
+    Object.keys(code.steps).length > 0 ? { steps: {} } : undefined,
+  "key by another field": ({ code, name, dice }) =>
+    code.keyedBy ? { keyedBy: name, version: code.version + dice.upTo(1) } : undefined,
+  "rename the key by a step": (situation) =>
+    situation.code.keyedBy ? { ...withStep(situation, {}), keyedBy: situation.name } : undefined,
 };

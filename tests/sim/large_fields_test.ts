@@ -51,7 +51,12 @@ function codeOf(version: number, isKeyed: boolean) {
       [listName(version)]: z.array(item).default([]),
       byId: z.record(z.string(), item).default({}),
     }),
-    ...version > 1 && { upgrade: (old, from) => upgraded(old, from, version) },
+    upgrade: Object.fromEntries(
+      Array.from(
+        { length: version - 1 },
+        (_, at) => [at + 2, (old) => upgraded(old, at + 1, at + 2)],
+      ),
+    ),
     on: {
       edit({ durable }, { json }, ctx) {
         for (const edit of JSON.parse(json)) {

@@ -10,8 +10,10 @@ import { messageOf } from "../../core/error.ts";
 import { isRefused } from "../../core/schema/field_check/tally.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { checkFields } from "../../sim/rehearsal/upgrade/play.ts";
+import { meaningOf, withMeaning } from "../../core/meaning/meaning.ts";
+import { refusalOn } from "../deploys/deployment.ts";
 import { boxes, ChangingCode } from "../rigs/changing_code.ts";
-import { type Conversion, drawEdit, type Edit } from "../rigs/schemas/edits.ts";
+import { type Conversion, drawEdit, dropping, type Edit } from "../rigs/schemas/edits.ts";
 import {
   Dice,
   type Field,
@@ -42,9 +44,7 @@ const withVisits = ({ fields }: ObjectShape): ObjectShape => ({
 });
 
 /** Stands for a step that the author has deleted from `upgrade`, since all entities had taken it. */
-const removed: Conversion = () => {
-  throw new Error("an upgrade that had ended runs again");
-};
+const removed: Conversion = (state) => state;
 
 function codeOf(
   setting: Setting,
@@ -72,7 +72,9 @@ function codeOf(
     queries: { get: "is" },
     durable: libraries[setting.library](withVisits(shape)),
     ...steps.some((step) => step !== removed) && {
-      upgrade: (old, from) => steps.slice(from - 1).reduce((state, step) => step(state), old),
+      upgrade: Object.fromEntries(
+        steps.flatMap((step, at) => step === removed ? [] : [[at + 2, step]]),
+      ),
     },
     ...setting.hasApply && {
       record: z.object({ by: z.int() }),
@@ -177,11 +179,12 @@ class Trial {
   }
 
   #deploy(edit: Edit): void {
-    const { kind, shape, intent, upgrade = (state) => state } = edit;
+    const { kind, shape, intent } = edit;
+    const clean = dropping([...this.#retired]);
+    const upgrade = edit.upgrade ? (state) => edit.upgrade(clean(state)) : (state) => state;
     const kept = kind === "remove upgrade" ? this.#steps.map(() => removed) : this.#steps;
     const steps = edit.upgrade === undefined ? kept : [...kept, upgrade];
     const code = codeOf(this.#setting, shape, steps);
-    if (kind === "remove") this.#retired.add(edit.retired);
     const refusal = this.#setting.skipsCheck ? "" : this.#refusalOf(code);
     this.story.push(
       `${refusal ? "refused" : "approved"}: ${kind}`,
@@ -192,14 +195,16 @@ class Trial {
       const seen = read(shape, upgrade(state));
       assertEquals(seen, read(shape, intent(state)), "a harmful edit was approved");
       assert(!JSON.stringify(seen).includes(misfit), "a harmful edit was approved");
-      this.#model.set(key, upgrade(state));
+      this.#model.set(key, { ...upgrade(state), ...seen });
     }
-    this.#retired.add(edit.retired);
+    if (edit.retired !== undefined) this.#retired.add(edit.retired);
     [this.#shape, this.#steps, this.#code] = [shape, steps, code];
     this.#restart();
+    // The entities store their defaults meanwhile.
+    this.#grid.world.runFor(3000);
   }
 
-  /** Empty if the check approves, once the loss of retired fields is accepted. */
+  /** Empty if both the boxes and `ovid check --data` approve. */
   #refusalOf(code: AgentDefinition): string {
     const { world, world: { grid } } = this.#grid;
     const next = { grid, definitions: withParts(new Map([["code", code]]), grid) };
@@ -210,12 +215,11 @@ class Trial {
       return messageOf(error);
     }
     assertEquals(reports.map(({ entities }) => entities), [this.#model.size]);
-    if (!reports.some(isRefused)) return "";
-    const accepted = reports[0].changes.map(({ path }) => path)
-      .filter((path) => this.#retired.has(path.split(".").at(-1)));
-    return checkFields(world, grid.boxes, next, accepted).filter(isRefused)
-      .map((report) => describeFields(report, "--accept-loss"))
-      .join("\n");
+    const stored = withMeaning(undefined, meaningOf(this.#code));
+    return [
+      ...reports.filter(isRefused).map(describeFields),
+      ...grid.boxes.flatMap((box) => refusalOn(world, box, stored, code) ?? []),
+    ].join("\n");
   }
 }
 

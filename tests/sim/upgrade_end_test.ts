@@ -71,7 +71,7 @@ for (const [where, place] of Object.entries(places)) {
     Deno.test(`upgrade() can go once the log says so, even after a crash at that moment: ${name}`, () => {
       const grid = new Wallets(place, wallet("sum", 1, kind));
       grid.upgrade(wallet("sum", 100, { ...kind, ...toCents }));
-      const upgrade = ({ sum }) => ({ mills: 10 * sum });
+      const upgrade = { 3: ({ sum }) => ({ mills: 10 * sum }) };
       grid.upgrade(wallet("mills", 1000, { ...kind, version: 3, upgrade }));
       const last = wallet("mills", 1000, { ...kind, version: 3 });
       grid.deploy(last);
@@ -96,7 +96,10 @@ for (const [where, place] of Object.entries(places)) {
       );
       grid.add("a", 2);
       assertThrows(() => grid.deploy(wallet("sum", 1, kind)), Error, "give the old code version 3");
-      const upgrade = (old, from) => from === 2 ? { sum: old.cents / 100 } : old;
+      const upgrade = {
+        2: ({ sum }) => ({ cents: 100 * sum }),
+        3: ({ cents }) => ({ sum: cents / 100 }),
+      };
       grid.deploy(wallet("sum", 1, { ...kind, version: 3, upgrade }));
       assertEquals(grid.add("a"), 7);
     });
@@ -106,43 +109,23 @@ for (const [where, place] of Object.entries(places)) {
       const next = wallet("visits", 1, { ...kind, version: 2 });
       grid.deploy(next, grid.homes, 0);
       grid.deploy(next);
-      assert(grid.noted("state.likely_rename").length > 0);
       assertEquals(grid.add("a", 1), 1);
       grid.deploy(next);
       assertEquals([grid.add("a"), grid.world.failures], [1, []]);
     });
 
-    Deno.test(`a rename under the same version warns, and its repair loses no write: ${name}`, () => {
+    Deno.test(`the values of a field that the schema lacks stay stored for a later step: ${name}`, () => {
       const grid = new Wallets(place, wallet("points", 1, kind));
       const others = kind === keyed ? ["unchanged", "created"] : [];
       if (kind === keyed) grid.add("unchanged", 3);
-      grid.deploy(wallet("points", 1, kind));
-      assertEquals([grid.add("a"), grid.noted("state.likely_rename")], [5, []]);
       grid.deploy(wallet("score", 1, kind));
       assertEquals(grid.add("a", 2), 2);
-      assert(grid.noted("state.likely_rename").length > 0);
       if (kind === keyed) grid.add("created", 3);
-      const upgrade = ({ points = 0, score = 0 }) => ({ score: points + score });
-      grid.upgrade(wallet("score", 1, { ...kind, version: 2, upgrade }));
-      assertEquals([grid.add("a"), grid.noted("state.likely_rename")], [7, []]);
+      grid.upgrade(wallet("score", 1, { ...kind, version: 2 }));
+      const upgrade = { 3: ({ points = 0, score = 0 }) => ({ score: points + score }) };
+      grid.upgrade(wallet("score", 1, { ...kind, version: 3, upgrade }));
+      assertEquals([grid.add("a"), grid.world.failures], [7, []]);
       for (const key of others) assertEquals(grid.add(key), 3);
-      // An upgrade() that is left over does not hide the next rename.
-      grid.deploy(wallet("total", 1, { ...kind, version: 2, upgrade }));
-      assertEquals(grid.add("a"), 0);
-      assert(grid.noted("state.likely_rename").length > 0);
-    });
-
-    Deno.test(`a schema needs no upgrade() for a new field, and a likely rename warns and keeps the value: ${name}`, () => {
-      const grid = new Wallets(place, wallet("sum", 1, kind));
-      const durable = z.object({ sum: z.int().default(0), more: z.int().default(1) });
-      grid.upgrade(wallet("sum", 1, { ...kind, version: 2, durable }));
-      assertEquals(grid.noted("state.likely_rename"), []);
-      grid.deploy(wallet("total", 1, { ...kind, version: 3 }));
-      assert(grid.noted("state.likely_rename").length > 0);
-      assertEquals([grid.add("a"), grid.world.failures], [0, []]);
-      const upgrade = ({ sum }) => ({ total: sum });
-      grid.deploy(wallet("total", 1, { ...kind, version: 4, upgrade }));
-      assertEquals(grid.add("a"), 5);
     });
   }
 
@@ -183,7 +166,7 @@ for (const [where, place] of Object.entries(places)) {
 Deno.test("a replica that has missed an upgrade does not serve without upgrade()", () => {
   const grid = new Wallets({ boxes }, wallet("sum", 1, keyed));
   grid.upgrade(wallet("sum", 1, { ...keyed, version: 2 }));
-  const next = wallet("sum", 100, { ...keyed, ...toCents, version: 3 });
+  const next = wallet("sum", 100, { ...keyed, version: 3, upgrade: { 3: toCents.upgrade } });
   grid.world.crash(boxes[2]);
   grid.deploy(next, boxes.slice(0, 2), 15_000);
   assertEquals([grid.noted("entities.upgraded"), grid.leader()?.toUpgrade], [[], 1]);

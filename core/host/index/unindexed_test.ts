@@ -53,12 +53,14 @@ for (const [name, broken] of Object.entries(deploys)) {
         const { code, count } = agent.inspect("count", { where: { team: "red" } });
         assertEquals(
           [claim(agent, "e", "ANN LEE"), claim(agent, round, `Ann ${round}`), code ?? count],
-          place === "store" ? ["taken", "ok", 2] : ["indexing", "indexing", "indexing"],
+          // A step may write any field, so none of the entity's stored ones counts.
+          place === "store" && name !== "upgrade throws"
+            ? ["taken", "ok", 2]
+            : ["indexing", "indexing", "indexing"],
         );
         assertEquals(claim(agent, "e", "bob"), "taken");
         const red = keysOf(agent, { where: { team: "red" } });
-        const areAllKnown = place === "store" && name === "upgrade throws";
-        assertEquals(red, areAllKnown ? ["a,b", ""] : ["b", "a"]);
+        assertEquals(red, ["b", "a"]);
         const { items } = agent.inspect("entities", { failing: true });
         assertMatch(items.map(({ key, problem }) => key + problem).join("\n"), /^a.*(bug|1500).*$/);
         agent.checkpoint();

@@ -136,7 +136,7 @@ Deno.test("an index is built again if only a function that it calls has changed"
 Deno.test("after a deploy, only the lists of a new field or a new order wait, also after a restart", () => {
   const agent = filled(1000, ({ notes }) => ({ last: notes.at(-1) }));
   const index = ({ notes }) => ({ last: notes.at(-1), count: notes.length });
-  agent.restart(accountOf({ index, sortable: ["last"], version: 2, upgrade: (old) => old }));
+  agent.restart(accountOf({ index, sortable: ["last"] }));
   const lists = [{}, { where: { last: "1" } }, { where: { count: 1 } }, {
     orderBy: { last: "asc" },
   }];
@@ -158,7 +158,6 @@ Deno.test("the first list notices a rare value that an upgrade has renamed out o
   agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: respell }));
   const where = { last: "cancelled" };
   assertEquals(agent.inspect("list", { where }).code, "indexing");
-  assertEquals(keysOf(listAll(agent, { where: { count: 2 } })), ["100900"]);
   agent.advance(1000);
   assertEquals(keysOf(listAll(agent, { where })), ["100900"]);
 });
@@ -228,7 +227,7 @@ Deno.test("lists wait only for the entities that have changed while their replic
   for (let key = 1850; key < 2050; key++) agent.act(`${1e5 + key}`, "note:new");
   agent.data.entities.isOutdated = true;
   agent.checkpoint();
-  agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: (old) => old }));
+  agent.restart(accountOf({ index: indexes[0] }));
   const where = { last: "new" };
   assertEquals(agent.inspect("list", { where }).code, "indexing");
   agent.advance(60);

@@ -28,11 +28,3 @@ export function mayBeOlder(definition: AgentDefinition, image: DurableImage | un
   if (upgrade === undefined || isIdle || replica !== undefined) return false;
   return !isEmpty(image) && image?.copy === undefined && (image?.snapshot?.version || 1) < version;
 }
-
-/**
- * Whether the agent's author has written `upgrade`. An agent with a schema otherwise gets a default
- * `upgrade` that changes nothing.
- */
-export function hasOwnUpgrade({ upgrade, derived: { updates } = {} }: AgentDefinition): boolean {
-  return (updates === undefined ? upgrade : updates.ownUpgrade) !== undefined;
-}

@@ -25,6 +25,7 @@ import { Refusals } from "../handlers/refusals.ts";
 import type { Timer } from "../timers.ts";
 import { resumeAttempts } from "../work/activities.ts";
 import { takeAttemptEvent } from "../work/attempt_calls.ts";
+import { backfillState } from "../work/backfill.ts";
 import { workTimers } from "../work/pending.ts";
 import { sendEvent } from "../subscriber_table.ts";
 import type { Handler } from "../step.ts";
@@ -202,6 +203,7 @@ export class Dispatcher {
     const start: Handler = (state) => {
       if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
       if (definition.activities !== undefined) resumeAttempts(context);
+      backfillState(context);
       return definition.start?.(state, context, startReason);
     };
     this.#run(context, instance.entry.id, limitedHook(context, start, "start"), context);

@@ -17,9 +17,4 @@ export interface CacheObserver {
   damaged?(error: unknown): void;
   /** The index of unflushed changes. The cache notifies it of each change and each row write. */
   recentIndex?: RecentIndex;
-  /**
-   * The definition that `sampleRename` has checked, so that a restart after a fault skips the
-   * check.
-   */
-  sampledFor?: object;
 }

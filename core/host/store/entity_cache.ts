@@ -33,6 +33,7 @@ import type { EntityIndex } from "../index/entity_index.ts";
 import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
 import { presentFields, presentWords, unsearchable } from "../index/present.ts";
 import { formatUnindexed } from "../index/unindexed.ts";
+import { digestOf } from "../../data/digest.ts";
 import { isObject } from "../../data/record.ts";
 import { requireAllStoredAsIs } from "../../data/stored_as_is.ts";
 import { hasOwnApply } from "../../definitions/monitor.ts";
@@ -47,6 +48,7 @@ export interface CacheOptions {
   readonly hasDigests: boolean;
   /** How many entities the store has. */
   readonly size: number;
+  readonly storedDefaults?: number | undefined;
 }
 
 /** The most deferred records of an entity. Its first use applies them within one time limit. */
@@ -62,6 +64,10 @@ export class EntityCache {
    * then stored in their entities' rows without being applied.
    */
   isOutdated = false;
+  /** The digest of the defaults that all rows are known to have stored: see ../work/backfill.ts. */
+  storedDefaults: number | undefined;
+  /** The digest of the code's defaults; undefined if it has none. */
+  #defaults: number | undefined;
   #size: number;
   #changedLength = 0;
   #largestLength = 0;
@@ -100,12 +106,33 @@ export class EntityCache {
     this.#options = options;
     this.#rows = options.rows;
     this.#size = options.size;
+    this.#defaults = defaultsDigestOf(code);
+    this.storedDefaults = options.size === 0 ? this.#defaults : options.storedDefaults;
+    this.#forgetOtherDefaults();
     this.#digests = options.hasDigests ? new Digests(options.rows) : undefined;
   }
 
   /** How many entities exist, cached or not. */
   get size(): number {
     return this.#size;
+  }
+
+  get hasDefaults(): boolean {
+    return this.#defaults !== undefined;
+  }
+
+  /** Whether each row is known to have stored the defaults of the present code. */
+  get hasAllDefaults(): boolean {
+    return this.storedDefaults === this.#defaults;
+  }
+
+  set hasAllDefaults(isKnown: boolean) {
+    this.storedDefaults = isKnown ? this.#defaults : undefined;
+  }
+
+  /** Code with other defaults writes rows that may lack the earlier ones. */
+  #forgetOtherDefaults(): void {
+    if (!this.hasAllDefaults) this.storedDefaults = undefined;
   }
 
   /** The approximate characters of all dirty entities. */
@@ -344,6 +371,7 @@ export class EntityCache {
     }
     const before = isSame ? row : this.#rowOf(rowKey);
     if (before === undefined) this.#size++;
+    this.hasAllDefaults = false;
     if (!isSame) this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
     this.#rows.set("entity", rowKey, row);
     if (!isSame) this.reindex(key, row !== before);
@@ -414,6 +442,8 @@ export class EntityCache {
     // The records of dirty entities must be applied by the old code.
     for (const entry of this.#unwritten) this.#encodeRow(entry);
     this.#code = code;
+    this.#defaults = defaultsDigestOf(code);
+    this.#forgetOtherDefaults();
     for (const key of [...this.#cached.keys(), ...this.#pinned.keys()]) {
       this.#observer.changed?.(key);
     }
@@ -681,6 +711,9 @@ export class EntityCache {
       const loaded = this.#loaded(entry);
       const { definition } = this.#code;
       const state = definition.derived?.updates?.stored(loaded) ?? loaded;
+      if (state !== loaded && definition.derived?.updates?.lacksDefault(loaded)) {
+        this.hasAllDefaults = false;
+      }
       // The step of an update has checked its values, but that of `apply` only its small fields.
       if (hasOwnApply(definition) && isObject(loaded)) requireAllStoredAsIs(loaded);
       if (this.#digests === undefined) return formatRow({ version, state });
@@ -691,6 +724,11 @@ export class EntityCache {
       return withRecords(key, this.#rowOf(rowKey), records, version);
     }
   }
+}
+
+function defaultsDigestOf({ definition }: EntityCode): number | undefined {
+  const defaults = [...definition.derived?.updates?.defaults().values() ?? []].flat();
+  return defaults.length === 0 ? undefined : digestOf(defaults.sort());
 }
 
 /** The keys of all entities, in the order of their rows. Entities may change meanwhile. */

@@ -37,6 +37,8 @@ export interface Meta extends LedgerSummary {
    * began before a drop must restart.
    */
   readonly drops?: number;
+  /** The digest of the defaults that all rows have stored. */
+  readonly defaults?: number;
   readonly index?: IndexSummary;
   /** The state of the group's rolling upgrade. Only a replica's store has it. */
   readonly group?: GroupSummary;

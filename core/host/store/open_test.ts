@@ -175,7 +175,7 @@ Deno.test("a start refuses code that can read no entity", () => {
     'the state has no "total", as if another version',
   );
   refuses({ version: 2, upgrade: (old: object) => ({ ...old, total: NaN }) }, 'NaN in "total"');
-  refuses({ version: 2, upgrade: () => undefined }, "gave nothing");
+  refuses({ version: 2, upgrade: () => undefined }, "returns nothing");
   assertThrows(() => agent.restart(versionTwo(keys).definition), Error, "a bug in upgrade()");
 });
 

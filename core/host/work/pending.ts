@@ -15,6 +15,7 @@ import { endHungAttempts } from "./hung_attempts.ts";
 import { repeatLost, repeatQuestion, sendProbe } from "./durable_questions.ts";
 import { agendaOf, type Step } from "../step.ts";
 import { dueTimer, endWork, findWork, isDue, workTimer } from "./work.ts";
+import { backfillTimer, defaultsTimer, storeDefaults } from "./backfill.ts";
 import { probeTimer } from "./probes.ts";
 import { rateTimer } from "./rate_limit.ts";
 
@@ -27,6 +28,8 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
   [roundTimer, (step) => agendaOf(step).continueRound(step)],
   [queuesTimer, (step) => agendaOf(step).scanQueues(step)],
   [sweepTimer, (step) => agendaOf(step).sweepOn(step)],
+  [backfillTimer, (step) => agendaOf(step).backfill.advance(step)],
+  [defaultsTimer, storeDefaults],
   [probeTimer, sendProbe],
   [lossTimer, repeatLost],
   [attemptTimer, onAttemptTimeout],

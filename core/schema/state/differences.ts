@@ -29,6 +29,12 @@ export interface SchemaDifference {
   readonly path: string;
   /** For a misfit, such as `is a string, expected a number`. */
   readonly detail?: string;
+  /** The stored value of an unknown field, or of a misfit. */
+  readonly value?: unknown;
+  /** For an unknown field: whether its schema lets such fields pass. */
+  readonly isKept?: boolean;
+  /** For a missing field: whether it is there, as undefined. */
+  readonly isCleared?: boolean;
   /** For a default: the object that lacks it, and a new copy of it. */
   readonly gap?: {
     readonly object: Record<string, unknown>;
@@ -153,7 +159,10 @@ class Comparison {
     for (const name of Object.keys(object)) {
       if (fields.has(name) || object[name] === undefined) continue;
       if (typeof rest !== "string") this.#part(anyElement, rest.value, object[name]);
-      else this.#found.push({ kind: "unknown", path: formatPath([...this.#path, name]) });
+      else {
+        const path = formatPath([...this.#path, name]);
+        this.#found.push({ kind: "unknown", path, value: object[name], isKept: rest === "keep" });
+      }
     }
   }
 
@@ -176,7 +185,7 @@ class Comparison {
     const stored = ownValue(object, name);
     this.#path.push(name);
     if (stored === undefined && isOptional) {
-      if (this.#isThorough) this.#add({ kind: "absent" });
+      if (this.#isThorough) this.#add({ kind: "absent", isCleared: Object.hasOwn(object, name) });
     } else if (stored === undefined && makeDefault !== undefined) {
       this.#default(type, { object, name, value: makeDefault() });
     } else if (stored !== null || resembles(type, null) || makeDefault?.() !== null) {
@@ -192,7 +201,7 @@ class Comparison {
     }
     // A default such as `{}` may lack defaults itself.
     fillDefaults(this.of(type, gap.value, false));
-    this.#add({ kind: "default", gap });
+    this.#add({ kind: "default", gap, isCleared: Object.hasOwn(gap.object, gap.name) });
   }
 
   #union(union: ValueType, options: readonly ValueType[], value: unknown): void {
@@ -273,6 +282,7 @@ class Comparison {
     const found = isQuoted ? JSON.stringify(value) : describe(value);
     this.#add({
       kind: "misfit",
+      value,
       detail: `is ${found}, expected ${expected.join(" or ") || "no value"}`,
     });
   }

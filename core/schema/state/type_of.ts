@@ -27,7 +27,8 @@ const eagerMax = { depth: 40, schemas: 5000 } as const;
 
 const undeclared: SchemaNode = { kind: "opaque" };
 
-export function typeOf(root: Schema<unknown>): ValueType {
+/** @param side Whether the type is that of the values which the schema takes, or which it gives. */
+export function typeOf(root: Schema<unknown>, side: "input" | "output" = "output"): ValueType {
   const known = new Map<unknown, ValueType>([[anything, anyType]]);
   let depth = 0;
   const read: ReadType = (schema) => {
@@ -42,7 +43,8 @@ export function typeOf(root: Schema<unknown>): ValueType {
     // A recursive schema meets itself while it is being read.
     known.set(schema, later);
     depth++;
-    const type = typeOfNode(node, parse, read);
+    const isPiped = side === "input" && "input" in node;
+    const type = isPiped ? read(node.input) : typeOfNode(node, parse, read);
     depth--;
     known.set(schema, type);
     return type;

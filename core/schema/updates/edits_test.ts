@@ -292,7 +292,7 @@ Deno.test("an edit never depends on the result of upgrade", () => {
   it.update(push(itemOf(100)));
   assertLess(it.update(push(itemOf(101))), 170);
   const later = { ...it.agent.definition };
-  it.deploy({ items }, { version: 3, upgrade: (old) => old });
+  it.deploy({ items }, { version: 3, upgrade: { 3: (old) => old } });
   const records = [...first, ...it.records()].filter((text) => text.includes("ovid.update"));
   for (const definition of [later, it.agent.definition]) {
     assertEquals(finish(replay(definition, { records }, {})).items, listOf(102));

@@ -19,6 +19,7 @@ import {
   setProperty,
 } from "../../data/data.ts";
 import type { AgentDefinition, FieldGuard, Updater, Updates } from "../../contract/definition.ts";
+import { needsStep } from "../../contract/needs_step.ts";
 import { type Drafts, findEdit, type ValueEdit } from "../../data/edit.ts";
 import { isObject, ownValue } from "../../data/record.ts";
 import { type WeakField, weakField } from "../../data/weak_field.ts";
@@ -35,7 +36,7 @@ import { hasSameEncoding } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
 import { UnknownFieldError, UpdateError } from "./update_error.ts";
 import { decodeFields, encodeFields, hasEdits } from "./update_fields.ts";
-import { omissionAdvice } from "./upgrade_errors.ts";
+import { leftoverAdvice, omissionAdvice } from "./upgrade_errors.ts";
 import { withDerived } from "../../contract/own_parts.ts";
 
 const updateField = "ovid.update";
@@ -70,7 +71,11 @@ export function updateParts(
 ): Partial<AgentDefinition> {
   const { version, record, apply, upgrade } = definition;
   const schema = new StateSchema(durable);
-  const updates = new StateUpdates(schema, { version, apply, upgrade });
+  const updates = new StateUpdates(
+    schema,
+    { version, apply, upgrade },
+    (from) => needsStep(definition, from),
+  );
   const anyRecord = plainSchema<unknown>((value) => {
     if (isUpdateRecord(value) || (record && quickCheck(record)(value))) return { value };
     if (record !== undefined) return validate(record, value);
@@ -122,8 +127,10 @@ class StateUpdates implements Updates {
   readonly #rewritten = weakField<Set<string>>();
   /** Undefined if the author has no `apply`. */
   readonly #applyCheck: ApplyCheck | undefined;
+  readonly #needsStep: (from: number) => boolean;
 
-  constructor(schema: StateSchema, own: OwnParts) {
+  constructor(schema: StateSchema, own: OwnParts, needsStep: (from: number) => boolean) {
+    this.#needsStep = needsStep;
     this.#schema = schema;
     this.#own = own;
     this.#nested = new NestedDefaults(schema.type);
@@ -212,6 +219,11 @@ class StateUpdates implements Updates {
       this.#nested.recordedIn(state as Fields) !== undefined;
   }
 
+  lacksDefault(state: unknown): boolean {
+    if (!isFields(state) || this.#isBlank(state)) return false;
+    return this.#implied.has(state) || this.#nested.recordedIn(state) !== undefined;
+  }
+
   recordOf(durable: unknown, update: unknown, updater?: Updater, guard?: FieldGuard): UpdateRecord {
     const state = durable as Fields;
     const { version } = this.#own;
@@ -281,7 +293,7 @@ class StateUpdates implements Updates {
     try {
       const closed = this.#converter.close(state, origin);
       if (this.#hasUpgrade) {
-        this.#requireNoOmission(state, closed);
+        if (this.#needsStep(closed.version ?? 1)) this.#requireSchemaFields(state, closed);
         this.#origins.set(state, closed);
       }
       const misfit = this.findMisfit(state);
@@ -293,10 +305,20 @@ class StateUpdates implements Updates {
     }
   }
 
-  /** @throws {TypeError} if `upgrade` has omitted a field that had a value, and that the schema still has. */
-  #requireNoOmission(state: Fields, origin: ConversionOrigin): void {
+  /**
+   * @throws {TypeError} if the last step has returned a field that the schema lacks, or `upgrade` has omitted one that had
+   * a value, and that the schema still has.
+   */
+  #requireSchemaFields(state: Fields, origin: ConversionOrigin): void {
     const next = this.#converter.resultOf(state, origin);
-    const nested = this.#nested.differencesOf(next, true)
+    const differences = this.#nested.differencesOf(next, true);
+    const leftover = differences.find(({ kind, isKept }) => kind === "unknown" && !isKept);
+    if (leftover !== undefined) {
+      throw new TypeError(
+        `upgrade() returns durable.${leftover.path}, which the schema lacks. ${leftoverAdvice}`,
+      );
+    }
+    const nested = differences
       .filter(({ kind }) => kind === "default" || kind === "absent").map(({ path }) => path);
     // Of a library that Ovid cannot read, only the defaults at the top are known.
     const atTop = Object.keys(this.#schema.defaults).filter((name) => !Object.hasOwn(next, name));

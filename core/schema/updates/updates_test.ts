@@ -160,6 +160,6 @@ Deno.test("upgrade() converts the updates of each older version", () => {
   const later = code.derived?.updates?.recordOf(finish(replay(code, image, {})), {
     n: 1,
   });
-  const upgrade = (old, from) => ({ ...old, cents: from === 1 ? -100 * old.euros : -old.cents });
+  const upgrade = { 2: second.upgrade, 3: (old) => ({ ...old, cents: -old.cents }) };
   assertEquals(read({ version: 3, durable, upgrade }, [...records, later]), { cents: -200, n: 1 });
 });

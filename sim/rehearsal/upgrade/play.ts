@@ -14,7 +14,6 @@ import { ownerOf } from "../../../core/meaning/owner_of.ts";
 import { quote } from "../../../core/text/wording.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../../workload/replicated.ts";
-import { acceptLossFlag } from "../../report/repeat_command.ts";
 import type { Play, Stage } from "../../search/scenario.ts";
 import { consensusOf, refusal, sameVersionAdvice } from "../../world/upgrade.ts";
 import type { World } from "../../world/world.ts";
@@ -47,7 +46,6 @@ export function rehearsed(
   stage: Stage<string>,
   next: GridProgram,
   old: GridProgram,
-  acceptedLosses: readonly string[],
 ): Play {
   const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
   const groups = groupsIn(next);
@@ -75,7 +73,7 @@ export function rehearsed(
   callAll();
   world.observe((event) => {
     if (event.kind !== "upgrade") return;
-    const refused = refusedFields(world, event.box, next, acceptedLosses);
+    const refused = refusedFields(world, event.box, next);
     if (refused) violated(`The new code would harm the data of box ${event.box}:\n${refused}`);
     const misreading = findMisreading(world, event.box, next, old);
     if (misreading !== undefined) throw refusal(event.box, new Error(misreading));
@@ -100,7 +98,6 @@ export function checkFields(
   world: World,
   boxes: readonly BoxId[],
   next: GridProgram,
-  acceptedLosses: readonly string[] = [],
 ): FieldReport[] {
   const check = new FieldCheck(next.grid, next.definitions);
   for (const box of boxes) {
@@ -112,7 +109,7 @@ export function checkFields(
       if (image !== undefined) check.add(entry, { image, storage });
     }
   }
-  return check.reports(acceptedLosses);
+  return check.reports();
 }
 
 /** What `ovid check --data` would refuse in the data of a box; empty if nothing. */
@@ -120,11 +117,10 @@ function refusedFields(
   world: World,
   box: BoxId,
   next: GridProgram,
-  accepted: readonly string[],
 ): string {
   try {
-    return checkFields(world, [box], next, accepted).filter(isRefused)
-      .map((report) => describeFields(report, acceptLossFlag)).join("\n");
+    return checkFields(world, [box], next).filter(isRefused)
+      .map(describeFields).join("\n");
   } catch (error) {
     throw refusal(box, error);
   }

@@ -45,8 +45,6 @@ import { answerBodyFor } from "../../../core/schema/fields/message.ts";
 export interface OldRelease extends ProgramVersion {
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
-  /** The fields whose stored values the upgrade may lose, as `--accept-loss` names them. */
-  readonly acceptedLosses?: readonly string[];
 }
 
 /** A scenario, and what its user should know about it, a sentence each. */
@@ -122,7 +120,7 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
       definitions: oldTypes,
       stackOf: old.stackOf ?? (() => undefined),
     }),
-    play: (stage) => rehearsed(plain.play(stage), stage, next, old, old.acceptedLosses ?? []),
+    play: (stage) => rehearsed(plain.play(stage), stage, next, old),
   });
   return { scenario, notices: [...notices, ...restartNotices(next, boxes)] };
 }

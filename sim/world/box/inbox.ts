@@ -28,6 +28,7 @@ export class BoxInbox {
   /** The inputs that `catchUp` has collected for one step; undefined if no event needs a step. */
   #batch: Input[] | undefined;
   #isPaused = false;
+  #isHalted = false;
   #busyUntilUs = 0;
   #events: (() => void)[] = [];
   readonly #time: { readonly nowUs: number };
@@ -40,7 +41,7 @@ export class BoxInbox {
     callBack: (atUs: number) => void,
     step: (inputs: readonly Input[]) => void,
   ) {
-    this.#step = step;
+    this.#step = (inputs) => this.#isHalted ? undefined : step(inputs);
     this.#time = time;
     this.#callBack = callBack;
   }
@@ -105,6 +106,11 @@ export class BoxInbox {
     if (inputs !== undefined) this.#step(inputs);
   }
 
+  /** Drops all inputs until the box goes down. The disk's work goes on. */
+  halt(): void {
+    this.#isHalted = true;
+  }
+
   pause(): void {
     this.#isPaused = true;
   }
@@ -138,7 +144,7 @@ export class BoxInbox {
 
   /** Resets the inbox when the box goes down. Returns the waiting events for the caller to run. */
   clear(): readonly (() => void)[] {
-    this.#isPaused = false;
+    this.#isPaused = this.#isHalted = false;
     this.#busyUntilUs = 0;
     this.#batch = undefined;
     this.hasBacklog = false;

@@ -3,6 +3,7 @@
 
 import type { OverdueAttempt } from "../../../core/contract/activity.ts";
 import { drain } from "../../../core/host/drain.ts";
+import { foldRecords, needsFolding } from "../../../core/host/fold_records.ts";
 import { saveIndexes } from "../../../core/host/save_indexes.ts";
 import { type AgentStatus, stopMsMax } from "../../../core/contract/agent.ts";
 import type { CommitPath } from "../../../core/host/commit.ts";
@@ -42,7 +43,13 @@ import type { ImagesByAgent, Setting, Staging } from "../staging.ts";
 import { SimulatedTimeOfDay } from "./time_of_day.ts";
 import type { Timeline } from "../timeline.ts";
 import type { BoxEvent, WorldEvent } from "../event.ts";
-import { type Code, isNewerData, refusal, requireSameStates } from "../upgrade.ts";
+import {
+  type Code,
+  hasUnfoldedRecords,
+  isNewerData,
+  refusal,
+  requireSameStates,
+} from "../upgrade.ts";
 import { Budget } from "../../../core/host/budget.ts";
 import type { WorldOptions } from "../options.ts";
 import type { SimulatedActivities } from "../devices/activities.ts";
@@ -209,6 +216,10 @@ export class SimulatedBox {
     const { box, seed, staging } = this.#options;
     const atUs = this.#time.nowUs;
     const { images, records, tornBytes } = this.disk.open();
+    const isRefused = this.#old !== undefined && this.#hasNewCode &&
+      hasUnfoldedRecords(box, { images, stores: this.disk.stores }, this.#old, this.#options);
+    // A real box refuses the new code then, and says to stop the old code gracefully first.
+    if (isRefused) this.#hasNewCode = false;
     if (this.#old !== undefined && this.#hasNewCode) {
       const old = this.#old;
       this.#old = undefined;
@@ -423,7 +434,15 @@ export class SimulatedBox {
   }
 
   #endStop(): void {
-    this.#saveIndexes(() => this.crash("stopped", "written"));
+    this.#saveIndexes(() => this.#foldRecords(() => this.crash("stopped", "written")));
+  }
+
+  #foldRecords(then: () => void): void {
+    const { grid, definitions } = this.#program;
+    const own = agentsOf(grid, this.id).map(({ type }) => definitions.get(type));
+    if (this.#life === undefined || !needsFolding(own)) return then();
+    this.inbox.halt();
+    this.#waitFor(foldRecords(this.#life.commit, () => this.#time.nowUs / 1000), then);
   }
 
   #handOver(activities: StoppingActivities): void {

@@ -132,7 +132,9 @@ for (const [where, place] of Object.entries(places)) {
 
     Deno.test(`a restore refuses a backup from before a removed upgrade(): ${name}`, async () => {
       await using boxes = new Wallets(place);
-      const upgrading = walletOf(`${kind} version: 3, upgrade: ({ sum }) => ({ sum: 100 * sum }),`);
+      const upgrading = walletOf(
+        `${kind} version: 3, upgrade: { 3: ({ sum }) => ({ sum: 100 * sum }) },`,
+      );
       const upgraded = walletOf(`${kind} version: 3,`);
       await boxes.deploy(walletOf(`${kind} version: 2,`), "--new");
       const before = await boxes.backUp("before");

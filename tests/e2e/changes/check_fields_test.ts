@@ -22,13 +22,8 @@ export default defineAgent({
 });`;
 
 const omitting = wallet("cents", "version: 2, upgrade: (old) => ({ cents: old.euros * 100 }),");
-const forgetting = wallet("cents", "version: 2, upgrade: (old) => ({ owner: old.owner }),");
-const right = omitting.replace("({ cents: old", "({ ...old, cents: old");
-const inCents = wallet(
-  "cents",
-  "version: 2, upgrade: (old) => ({ ...old, cents: old.cents * 100 }),",
-);
-const again = inCents.replace("version: 2", "version: 3");
+const forgetting = wallet("cents", "version: 2, upgrade: (old) => ({ ...old, cents: 0 }),");
+const right = omitting.replace("({ cents: old", "({ owner: old.owner, cents: old");
 
 Deno.test("ovid check --data counts each entity of replicated shards once, by field", async () => {
   using workspace = new Workspace();
@@ -56,21 +51,17 @@ Deno.test("ovid check --data counts each entity of replicated shards once, by fi
   };
   const renamed = await check(3, wallet("cents"), ".ovid/g");
   assertStringIncludes(renamed, "it: 4 entities checked\n  cents: 4 entities gain the default (");
-  assertStringIncludes(renamed, "error: this looks like a rename to cents.");
+  assertStringIncludes(renamed, 'its schema lacks "euros", where entity');
   const { fields: [{ changes }] } = JSON.parse(await check(3, omitting, "copy", "--json"));
-  assertEquals(changes.map(({ path, kind, count }) => [path, kind, count]), [[
-    "owner",
-    "reset",
-    4,
-  ]]);
-  const accepted = await check(0, forgetting, "copy", "--accept-loss", "it:euros");
-  assertStringIncludes(accepted, ", ...), accepted");
-  const needless = await check(2, forgetting, "copy", "--accept-loss", "it:euros,other:euros");
-  assertStringIncludes(needless, 'Cannot use --accept-loss on "other:euros"');
-  assertStringIncludes(await check(0, right, "copy"), "none gains a default or loses a value");
+  assertEquals(changes.map(({ path, kind, count }) => [path, kind, count]), [
+    ["euros", "dropped", 4],
+    ["owner", "reset", 4],
+  ]);
+  assertStringIncludes(await check(3, forgetting, "copy"), "euros: 4 entities would fail");
+  assertStringIncludes(await check(0, right, "copy"), "euros: 4 entities give up this field");
 });
 
-Deno.test("ovid sim --from refuses what a box would, and takes a loss that is accepted", async () => {
+Deno.test("ovid sim --from refuses what a box would", async () => {
   using workspace = new Workspace();
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
   for (
@@ -79,8 +70,7 @@ Deno.test("ovid sim --from refuses what a box would, and takes a loss that is ac
       omitting,
       forgetting,
       right,
-      inCents,
-      again,
+      renamed: wallet("cents"),
     })
   ) {
     const agents = { it: { type: `./${name}.ts`, boxes } };
@@ -93,11 +83,8 @@ Deno.test("ovid sim --from refuses what a box would, and takes a loss that is ac
     assertEquals(code, expected, stdout + stderr);
     return stdout;
   };
-  const refused = await rehearse(10, "omitting.json", "--jobs", "1", "--accept-loss", "euros");
-  assertStringIncludes(refused, "would harm the data");
-  assertStringIncludes(refused, "--from old.json --accept-loss euros");
-  await rehearse(0, "forgetting.json", "--jobs", "2", "--accept-loss", "euros");
+  assertStringIncludes(await rehearse(10, "omitting.json", "--jobs", "1"), "would harm the data");
+  assertStringIncludes(await rehearse(10, "forgetting.json", "--jobs", "2"), "returns this field");
+  assertStringIncludes(await rehearse(10, "renamed.json", "--jobs", "1"), 'lacks "euros"');
   await rehearse(0, "right.json", "--jobs", "1");
-  Deno.copyFileSync(workspace.file("inCents.json"), workspace.file("old.json"));
-  assertStringIncludes(await rehearse(10, "again.json", "--jobs", "1"), "would run again");
 });

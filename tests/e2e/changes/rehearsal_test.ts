@@ -86,7 +86,7 @@ Deno.test("ovid sim --from says that upgrade() is missing", async () => {
   );
   assertEquals(code, 10, stdout);
   assertStringIncludes(stdout, "safety: The new code refuses the data of box 127.0.0.1:5196");
-  assertStringIncludes(stdout, "so it needs upgrade(durable, fromVersion)");
+  assertStringIncludes(stdout, "so it needs a step in `upgrade`");
 });
 
 Deno.test("ovid sim --from refuses grids that do not match, and warns if no code changes", async () => {

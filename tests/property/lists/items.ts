@@ -93,7 +93,7 @@ export function itemsOf(code: Code): AgentDefinition {
     type: "item",
     keyedBy: "key",
     version: code.version,
-    ...code.version > 1 && { upgrade },
+    ...code.version > 1 && { upgrade: { [Math.min(code.version, renamingVersion)]: upgrade } },
     protocol: {
       put: z.object({ key: z.string(), state: z.any(), throws: z.boolean() }),
       get: z.object({ key: z.string(), plus: z.number() }),

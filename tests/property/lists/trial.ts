@@ -353,8 +353,13 @@ export class Trial {
   #deploy(): void {
     const [code, touched] = drawDeploy(this.#random, this.#code);
     for (const each of touched) this.#touched.add(each);
-    // Ovid cannot tell the fields of a wide index apart.
-    if (code.isWide) { for (const each of [...fields, ...moreFields]) this.#touched.add(each); }
+    // A step of `upgrade` may write any field, and Ovid cannot tell the fields of a wide index apart.
+    if (code.version > this.#code.version) this.#touched.add("search");
+    if (code.isWide || code.version > this.#code.version) {
+      for (const each of [...fields, ...moreFields]) {
+        this.#touched.add(each);
+      }
+    }
     this.#indexes.clear();
     this.#placement.deploy(itemsOf(this.#code = code));
   }

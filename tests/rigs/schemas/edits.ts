@@ -15,7 +15,7 @@ export interface Edit {
   readonly upgrade?: Conversion | undefined;
   /** Whether the check must approve it, whatever the data are. */
   readonly isRight: boolean;
-  /** A field whose stored values the author knows to be of no more use. */
+  /** A field that leaves the schema. If that is approved without a step, its defaults stay stored. */
   readonly retired?: string;
 }
 
@@ -49,6 +49,9 @@ function replacing(name: string, change: (value: unknown) => Fields): Conversion
   return (state) => visit(state) as Fields;
 }
 
+export const dropping = (names: readonly string[]): Conversion => (state) =>
+  names.reduce((rest, name) => replacing(name, () => ({}))(rest), state);
+
 export function drawEdit(dice: Dice, before: ObjectShape): Edit {
   const shape = structuredClone(before);
   const holder = dice.pick(objectsIn(shape));
@@ -66,7 +69,7 @@ export function drawEdit(dice: Dice, before: ObjectShape): Edit {
     case "remove":
       if (holder.fields.length === 1) return drawEdit(dice, before);
       holder.fields = holder.fields.filter((other) => other !== field);
-      return { ...edit, retired: name };
+      return { ...dice.pick([careless, { ...edit, upgrade: dropping([name]) }]), retired: name };
     case "change a default":
       field.initial += 10;
       return edit;
@@ -78,9 +81,8 @@ export function drawEdit(dice: Dice, before: ObjectShape): Edit {
     case "rename without upgrade": {
       const to = field.name = dice.name();
       const intent = replacing(name, (value) => ({ [to]: value }));
-      if (kind !== "rename") return { ...careless, intent };
-      const keeping = replacing(name, (value) => ({ [name]: value, [to]: structuredClone(value) }));
-      return { ...edit, intent, upgrade: dice.pick([intent, keeping]), retired: name };
+      if (kind !== "rename") return { ...careless, intent, retired: name };
+      return { ...edit, intent, upgrade: intent };
     }
     default: {
       if (field.shape.kind !== "number") return drawEdit(dice, before);

@@ -49,10 +49,12 @@ export default defineAgent({
     },
   },
   durable,
-  upgrade(old, from) {
-    const state = durable.parse(old);
-    return { ...state, units: state.units / from * release.version };
-  },
+  upgrade: Object.fromEntries(
+    Array.from({ length: release.version - 1 }, (_, at) => [at + 2, (old) => {
+      const state = durable.parse(old);
+      return { ...state, units: state.units / (at + 1) * (at + 2) };
+    }]),
+  ),
   index: ({ marks }) => ({ size: marks.length, band: marks.length % release.bands }),
   sortable: ["size"],
   on: {

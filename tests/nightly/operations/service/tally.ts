@@ -22,10 +22,12 @@ export default defineAgent({
   fromClients: ["get"],
   queries: { get: "book" },
   durable: book,
-  upgrade(old, from) {
-    const { marks, units } = book.parse(old);
-    return { marks, units: units / from * release.version };
-  },
+  upgrade: Object.fromEntries(
+    Array.from({ length: release.version - 1 }, (_, at) => [at + 2, (old) => {
+      const { marks, units } = book.parse(old);
+      return { marks, units: units / (at + 1) * (at + 2) };
+    }]),
+  ),
   on: {
     count({ durable }, { mark }, ctx) {
       ctx.update({ marks: [...durable.marks, mark], units: durable.units + release.version });

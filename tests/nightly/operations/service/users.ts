@@ -34,12 +34,14 @@ export default defineAgent({
   requests: { put: "done", remove: "done" },
   queries: { get: "profile" },
   durable,
-  upgrade(old, from) {
-    const state = durable.parse(old);
-    if (!state.isFragile || from >= release.version) return state;
-    if (release.flaw === "upgradeThrows") throw new Error("The upgrade has a flaw");
-    return release.flaw === "upgradeMisfits" ? { ...state, ballast: 0 as never } : state;
-  },
+  upgrade: Object.fromEntries(
+    Array.from({ length: release.version - 1 }, (_, at) => [at + 2, (old) => {
+      const state = durable.parse(old);
+      if (!state.isFragile || at + 2 < release.version) return state;
+      if (release.flaw === "upgradeThrows") throw new Error("The upgrade has a flaw");
+      return release.flaw === "upgradeMisfits" ? { ...state, ballast: 0 as never } : state;
+    }]),
+  ),
   index: ({ email, team, isFragile }) => ({ email, team, label: labelOf(isFragile, release.flaw) }),
   unique: ["email"],
   on: {
