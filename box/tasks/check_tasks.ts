@@ -12,8 +12,8 @@ import { readSources, type Sources } from "../plugins/sources.ts";
 import type { Loaded } from "../start/loader.ts";
 
 /**
- * Finds the tasks that never begin, are begun twice or run after a bug, in the workflows and the
- * user's files that they import.
+ * Finds the tasks that never begin or are begun twice, and each `try` that lacks `flow.expect`, in
+ * the workflows and the user's files that they import.
  *
  * @param passed The {@linkcode digestOfWorkflows} of code that has passed, and is not parsed again.
  */

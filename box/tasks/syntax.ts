@@ -5,7 +5,9 @@ import type * as ast from "@babel/types";
 import {
   childrenOf,
   type FunctionNode,
+  isCast,
   isFunction,
+  nameOf,
   type Node,
   parseScript,
 } from "../plugins/compile/syntax.ts";
@@ -19,9 +21,22 @@ export interface ModuleReader {
 
 export interface Variable {
   readonly declaration: ast.Identifier;
+  readonly scope: Node;
   readonly reads: Node[];
   /** The targets of assignments, without the declaration. */
   readonly writes: Node[];
+}
+
+/** An expression without its casts. */
+export function uncast(node: Node | null | undefined): Node | undefined {
+  return node && isCast(node) ? uncast(node.expression) : node ?? undefined;
+}
+
+/** The module that a node imports, exports from or requires. */
+function specifierOf(node: Node): string | undefined {
+  const isRequire = node.type === "CallExpression" && nameOf(node.callee) === "require";
+  const source = isRequire ? node.arguments[0] : "source" in node ? node.source : undefined;
+  return source?.type === "StringLiteral" ? source.value : undefined;
 }
 
 function isScope(node: Node): boolean {
@@ -40,16 +55,19 @@ export class Syntax {
   readonly #variables = new Map<Node, Variable | undefined>();
   readonly #programs = new Map<string | undefined, ast.Program>();
   readonly #imports = new Map<Node | undefined, string>();
+  readonly #texts = new Map<string | undefined, string>();
 
   constructor(entries: readonly string[], modules: ModuleReader) {
     const files = new Set(entries);
     for (const file of files) {
-      for (const statement of this.#parse(file, modules)?.body ?? []) {
-        if (!("source" in statement) || !statement.source) continue;
-        const imported = modules.resolve(statement.source.value, file);
-        if (imported === undefined) continue;
+      const first = this.nodes.length;
+      this.#parse(file, modules);
+      for (const node of this.nodes.slice(first)) {
+        const specifier = specifierOf(node);
+        const imported = specifier && modules.resolve(specifier, file);
+        if (!imported) continue;
         files.add(imported);
-        this.#imports.set(statement, imported);
+        this.#imports.set(node, imported);
       }
     }
     const names = this.nodes.filter((node) => node.type === "Identifier");
@@ -89,6 +107,11 @@ export class Syntax {
     );
   }
 
+  /** A node as the user has written it, on one line. */
+  textOf({ loc, start, end }: Node): string {
+    return (this.#texts.get(loc?.filename) ?? "").slice(start ?? 0, end ?? 0).replace(/\s+/g, " ");
+  }
+
   /** The module that an `import` or `export ... from` statement names. */
   importedBy(statement: Node | undefined): ast.Program | undefined {
     return this.#programs.get(this.#imports.get(statement));
@@ -102,15 +125,15 @@ export class Syntax {
     );
   }
 
-  #parse(file: string, modules: ModuleReader): ast.Program | undefined {
+  #parse(file: string, modules: ModuleReader): void {
     try {
-      const { program } = parseScript(file, modules.read(file));
+      const text = modules.read(file);
+      const { program } = parseScript(file, text);
+      this.#texts.set(file, text);
       this.#add(program, undefined);
       this.#programs.set(file, program);
-      return program;
     } catch (error) {
       this.unread.set(file, error);
-      return undefined;
     }
   }
 
@@ -137,7 +160,7 @@ export class Syntax {
     const scope = this.#scopeFor(this.#patternOf(name));
     if (scope === undefined) return false;
     const variable = this.#scopes.getOrInsert(scope, new Map())
-      .getOrInsert(name.name, { declaration: name, reads: [], writes: [] });
+      .getOrInsert(name.name, { declaration: name, scope, reads: [], writes: [] });
     if (variable.declaration !== name) variable.writes.push(name);
     return true;
   }

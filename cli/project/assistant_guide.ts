@@ -31,7 +31,7 @@ The manual is in ${manual}; \`README.md\` there lists its pages. Begin with \`se
 - All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It is retried until it
   succeeds and may run twice, so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.
 - A workflow (\`defineWorkflow\`) is a generator that is replayed: write \`yield*\` before each step, and do no I/O in it.
-  Name each approval in \`awaited\`, so that the second of two decisions is refused.
+  Name each approval in \`awaited\`, so that the second of two decisions is refused. Begin each \`catch\` with \`flow.expect(error)\`.
 - Add each new agent or workflow to \`agents\` in \`grid.json\`, with its \`activities\`, and its stand-in and invariants under
   \`simulation\`. If you add it to the gateway's \`expose\`, list in its \`fromClients\` what HTTP callers may send.
 - \`.ovid/\` holds real data: do not edit or delete it. Before you rename or retype a stored field, or change the steps

@@ -32,11 +32,14 @@ export function wrapsCancellation(error: unknown): boolean {
     messageOf(error).includes(new CancelledError().message);
 }
 
+/** Whether an error is one that workflows handle: a failed step, a cancellation, or a refusal of their own. */
+export const isExpected = (error: unknown): boolean =>
+  error instanceof NonRetryableError || error instanceof StepFailedError ||
+  error instanceof CancelledError;
+
 /** Whether an error may end a run. Any other error makes the run stuck. */
 export const isDeliberate = (error: unknown, isRunCancelled: boolean): boolean =>
-  error instanceof NonRetryableError || error instanceof StepFailedError ||
-  error instanceof CancelledError ||
-  (isRunCancelled && wrapsCancellation(error));
+  isExpected(error) || (isRunCancelled && wrapsCancellation(error));
 
 /**
  * Chooses between the outcome so far of an `all` or a `race`, and that of a task that it has

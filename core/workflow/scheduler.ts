@@ -97,6 +97,8 @@ export interface StepExecutor {
   interrupt(): void;
   /** Whether the run's code may continue. Called after each return, yield or throw of that code. */
   mayGoOn(thrown?: unknown): boolean;
+  /** Whether an `all` or a `race` may drop a task's error in favour of another task's outcome. */
+  mayDrop(error: unknown): boolean;
   /** Reports something that the run's code never sees, such as a dropped error. */
   notice(notice: Notice): void;
 }
@@ -315,7 +317,9 @@ export class FiberScheduler {
   #settle(join: Join, child: Fiber, outcome: Outcome): void {
     if (join.outcome !== undefined) {
       const choose = this.#steps.isFormat4 ? prevailingInFormat4 : prevailing;
-      join.outcome = choose(join.outcome, outcome, child.stop?.due === undefined);
+      const chosen = choose(join.outcome, outcome, child.stop?.due === undefined);
+      const other = chosen === outcome ? join.outcome : outcome;
+      join.outcome = other.ok || this.#steps.mayDrop(other.error) ? chosen : other;
       return;
     }
     join.outcome = outcome;

@@ -22,8 +22,6 @@ export interface Break {
   readonly edits: readonly Edit[];
 }
 
-const isKnownError = "/a bug|StepFailedError|CancelledError/.test(String(error))";
-
 export const breaks: readonly Break[] = [{
   step: "Set strict: false in a service that takes or sends plain messages, or sets timers.",
   edits: [{
@@ -32,16 +30,32 @@ export const breaks: readonly Break[] = [{
     replace: "  strict: false,\n$&",
   }],
 }, {
-  step: "Guard each undo. Let the guard pass any bug that open runs have already acted on.",
+  step:
+    "Begin each catch with flow.expect(error). Name the class of any bug that open runs have already acted on.",
   edits: [{
+    files: "archives/runs.ts",
+    find: /^( +)try \{\n(?:\1 (?!.*bug).*\n)+\1\} (?=finally)/gm,
+    replace: "$&catch (error) { flow.expect(error); throw error; } ",
+  }, {
     files: "archives/{runs,repairs}.ts",
-    find: /^( +)try \{(\n(?:.*\n){2,4}?\1)\} finally \{\n( +)(?=\w.*"?unlock)(?!if)/gm,
-    replace:
-      `$1let isBug = false; try {$2} catch (error) { isBug = !${isKnownError}; throw error; } finally {\n$3if (!isBug) `,
+    find: /^( +)try \{\n(?:\1 .*\n)*\1 .*bug.*\n(?:\1 .*\n)*\1\} (?=finally)/gm,
+    replace: "$&catch (error) { flow.expect(error, TypeError); throw error; } ",
+  }, {
+    files: "archives/{runs,repairs}.ts",
+    find: /isBug = !\/a bug.*/g,
+    replace: "flow.expect(error, TypeError);",
   }, {
     files: "archives/runs.ts",
-    find: "if (error instanceof CancelledError) throw error;",
-    replace: `if (error instanceof CancelledError || !${isKnownError}) throw error;`,
+    find: /if \(\s*error instanceof CancelledError[^;]*throw error;/g,
+    replace: "flow.expect(error, TypeError);",
+  }, {
+    files: "archives/runs.ts",
+    find: /catch \(error\) \{(?=\s+return String\(error)/g,
+    replace: "$& flow.expect(error);",
+  }, {
+    files: "archives/runs.ts",
+    find: /outcomeOf\((?!flow\b)/g,
+    replace: "$&flow, ",
   }],
 }, {
   step: "Delete a call that lacks its yield*, and begin no task twice.",

@@ -32,7 +32,7 @@ const electionOf = (isAwaited: boolean) =>
       try {
         yield* flow.run("count", null);
       } catch (error) {
-        if (!(error instanceof StepFailedError)) throw error;
+        flow.expect(error, StepFailedError);
       }
       const pair = yield* flow.all([fill(1), fill(2)]);
       return [first, ...pair, yield* fill(3, { timeoutMs: 300 })];
@@ -51,7 +51,7 @@ const proxy = defineWorkflow({
       yield* flow.ask("elections", { type: "vote", key: "e", ...input });
       return true;
     } catch (error) {
-      if (error instanceof StepFailedError && error.code === "unexpected") return false;
+      if (flow.expect(error, StepFailedError).code === "unexpected") return false;
       throw error;
     }
   },

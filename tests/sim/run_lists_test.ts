@@ -185,7 +185,8 @@ Deno.test("a story shows a list as a step, and its refusal", async () => {
       const count = yield* flow.count("items");
       try {
         return yield* flow.count("items", { where: { colour: "red" } });
-      } catch {
+      } catch (error) {
+        flow.expect(error);
         throw new Error(`refused after ${count}`);
       }
     },

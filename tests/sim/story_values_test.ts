@@ -169,6 +169,9 @@ Deno.test("a story shows where a child has thrown, and where its parent got that
   const parent = workflow(function* (flow) {
     try {
       yield* flow.child("legs", null, { key: "c1" }); // Fails.
+    } catch (error) {
+      flow.expect(error);
+      throw error;
     } finally {
       yield* flow.sleep(1);
     }

@@ -47,7 +47,8 @@ const signUp = defineWorkflow({
   *run(flow, key) {
     try {
       return (yield* flow.ask("users", { type: "claim", key, name: "x" })).type;
-    } catch ({ code, field }) {
+    } catch (error) {
+      const { code, field } = flow.expect(error);
       return `${code} ${field}`;
     }
   },

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { defineWorkflow } from "../../core/workflow/define.ts";
+import { StepFailedError } from "../../core/workflow/flow.ts";
 import { defineInvariant, defineScriptedClient, simulate, SimulationError } from "../../sim/mod.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
@@ -54,6 +55,23 @@ Deno.test("canary: an error that escapes is a failure", async () => {
   }
 });
 
+Deno.test("canary: a bug that flow.expect gets is a failure, and no undo begins", async () => {
+  const type = workflow(function* (flow) {
+    try {
+      return (yield* flow.run("book", null)).seat;
+    } catch (error) {
+      flow.expect(error);
+      throw error;
+    } finally {
+      yield* flow.shield(flow.run("pay", null));
+    }
+  });
+  for (const place of [oneBox, { boxes }, shards]) {
+    const { failure } = await failureOf(gridOf(type, place));
+    assertMatch(failure, /^A workflow gets stuck, .*TypeError.*after step 1 \(run book\)/);
+  }
+});
+
 Deno.test("canary: a workflow that branches on a variable of its module fails with no invariant", async () => {
   for (const isBooking of [(count) => count % 2 === 0, (count) => count < 3]) {
     let count = 0;
@@ -70,6 +88,9 @@ Deno.test("a cancelled run compensates, invariants see ended runs, and the summa
     try {
       yield* flow.signal("decide");
       return yield* flow.run("book", null);
+    } catch (error) {
+      flow.expect(error);
+      throw error;
     } finally {
       yield* flow.shield(flow.sleep(dayMs));
     }
@@ -120,7 +141,7 @@ function* tryToPay(flow) {
   try {
     yield* flow.run("pay", null);
   } catch (error) {
-    if (error.name !== "StepFailedError") throw error;
+    flow.expect(error, StepFailedError);
   }
 }
 
@@ -170,7 +191,8 @@ Deno.test("a story that is cut keeps the requests that started and cancelled its
   const type = workflow(function* (flow) {
     try {
       while (true) yield* flow.signal("decide");
-    } catch {
+    } catch (error) {
+      flow.expect(error);
       for (let step = 0; step < 40; step++) yield* flow.run("book", null);
       throw new TypeError("cannot undo");
     }

@@ -28,15 +28,14 @@ const inAgent = (others = ""): string =>
     `defineAgent({ type: "it", keyedBy: "key", protocol: {}, on: {}, ${others} ${hole} });`,
   );
 
-/** For statements of a workflow that ships an order, with further `parameters`. */
-const inShipping = (parameters = ""): string =>
-  using(
-    "type FlowOf, z",
-    `import { CancelledError, NonRetryableError, StepFailedError } from "ovid";
-    const step = { input: z.string(), output: z.null() };
-    const parts = { activities: { ship: step, refund: step, release: step } };
-    function* run(flow: FlowOf<typeof parts>, order: string, ${parameters}) { ${hole} }`,
-  );
+/** For statements of a workflow that ships an order. */
+const inShipping = using(
+  "type FlowOf, z",
+  `import { StepFailedError } from "ovid";
+  const step = { input: z.string(), output: z.null() };
+  const parts = { activities: { ship: step, refund: step, release: step, mail: step, sms: step } };
+  function* run(flow: FlowOf<typeof parts>, order: string) { ${hole} }`,
+);
 
 const durable = (fields: string): string => `durable: z.object({ ${fields} }),`;
 
@@ -90,8 +89,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
       `const parts = { signals: { decide: z.object({ revision: z.int() }) } };
       function* run(flow: FlowOf<typeof parts>, revision: number) { ${hole} }`,
     ),
-    "const isExpected": inShipping(),
-    "let isBug": inShipping("isExpected: (error: unknown) => boolean"),
+    "try": inShipping,
     "": using(
       "type expense, type FlowOf",
       `function* run(flow: FlowOf<typeof expense>, cents: number) { ${hole} }`,

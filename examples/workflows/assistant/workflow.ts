@@ -63,8 +63,8 @@ export default defineWorkflow({
         // A stop wins the race, which cancels the answer and aborts its activity.
         yield* flow.race([waitForStop(flow, chat), answer(flow, chat)]);
       } catch (error) {
-        if (!(error instanceof StepFailedError)) throw error;
-        add(chat, { role: "note", text: `The ${error.step} failed: ${error.message}` });
+        const { step, message } = flow.expect(error, StepFailedError);
+        add(chat, { role: "note", text: `The ${step} failed: ${message}` });
       }
     }
     // A restart discards the steps, so that a long chat stays quick to replay.

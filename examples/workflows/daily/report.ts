@@ -18,7 +18,7 @@ export default defineWorkflow({
       yield* flow.run("send", { day: new Date(flow.wallNow).toISOString().slice(0, 10) });
     } catch (error) {
       // One bad day does not end the job.
-      if (!(error instanceof StepFailedError)) throw error;
+      flow.expect(error, StepFailedError);
     }
     return yield* flow.restart({ hour });
   },

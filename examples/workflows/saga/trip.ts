@@ -1,6 +1,6 @@
 // A saga: books a whole trip, or undoes what it has booked, last first.
 
-import { CancelledError, defineWorkflow, StepFailedError } from "ovid";
+import { defineWorkflow } from "ovid";
 import { z } from "zod";
 
 const part = z.enum(["flight", "hotel", "car"]);
@@ -23,7 +23,7 @@ export default defineWorkflow({
       }
       return bookings;
     } catch (error) {
-      if (!(error instanceof StepFailedError || error instanceof CancelledError)) throw error;
+      flow.expect(error);
       // The booking that has failed may have gone through too.
       const tried = part.options.slice(0, bookings.length + 1);
       for (const each of tried.reverse()) yield* flow.shield(flow.run("undo", each));

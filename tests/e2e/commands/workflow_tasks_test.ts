@@ -35,17 +35,18 @@ Deno.test("check and sim name the line of a missing yield*, and its fix can be r
   }
 });
 
-Deno.test("check and a box refuse an undo that a bug would run", async () => {
+Deno.test("check, sim and a box refuse a catch without flow.expect", async () => {
   using workspace = new Workspace();
   write(
     workspace,
     "saga",
     'try { yield* flow.sleep(flow.a.b); } catch { yield* flow.run("refund", null); }',
   );
-  for (const args of [["check", "saga.json"], ["box", "saga.json", "127.0.0.1:5001"]]) {
-    const { code, stderr } = await ovid(args, { cwd: workspace.path });
+  for (const [command = "", ...rest] of [["check"], ["sim", "1"], ["box", "127.0.0.1:5001"]]) {
+    const { code, stderr } = await ovid([command, "saga.json", ...rest], { cwd: workspace.path });
     assertEquals(code, 3, stderr);
-    assertStringIncludes(stderr, "saga_steps.ts:3:38: this catch block takes the step");
+    assertStringIncludes(stderr, "saga_steps.ts:3:38: this catch block may let the run take");
+    assertStringIncludes(stderr, 'Write "catch (error) { flow.expect(error); ... }"');
   }
 });
 

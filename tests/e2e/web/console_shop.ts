@@ -6,7 +6,7 @@ import { addressOf } from "./console_page.ts";
 
 /** `fees` are charged before the ticket. Each order waits for `deliver` in the end. */
 export const checkoutOf = (fees: string[] = []): string =>
-  `import { CancelledError, defineWorkflow, StepFailedError } from "ovid"; import { z } from "zod";
+  `import { defineWorkflow } from "ovid"; import { z } from "zod";
 const call = { input: z.string(), output: z.null(), retryMs: 3600000, retryMsMax: 3600000 };
 export default defineWorkflow({
   type: "checkout",
@@ -24,7 +24,7 @@ export default defineWorkflow({
       yield* flow.run("issue", order);
       yield* flow.signal("deliver");
     } catch (error) {
-      if (!(error instanceof StepFailedError || error instanceof CancelledError)) throw error;
+      flow.expect(error);
       yield* flow.run("refund", order);
       yield* flow.run("unseat", order);
       throw error;

@@ -183,9 +183,8 @@ const payoutWith = (bug: Bug) =>
           yield* flow.run("transfer", raised);
           paid = raised;
         } catch (error) {
-          if (
-            !(error instanceof StepFailedError) || bug === "a failed transfer is not reported"
-          ) throw error;
+          flow.expect(error, StepFailedError);
+          if (bug === "a failed transfer is not reported") throw error;
         }
       }
       yield* flow.ask("campaigns", { type: "settle", campaign: flow.key, paid });

@@ -35,6 +35,9 @@ async function unpack(name: string, upgraded = ["settings"]): Promise<Site<SiteA
   }
   // This update showed the rules of 0.1 by a skipped transform, which now throws.
   edit(site.folder, "probe.ts", "ctx.update({ it: { n: 2 } });", "");
+  if ("plans" in site.archive.agents) {
+    edit(site.folder, "plans.ts", "finally {", "catch (e) { flow.expect(e); throw e; } finally {");
+  }
   await assertRejects(() => loadGrid(site.gridFile(-1)), Error, "compatibility");
   const grid = JSON.parse(Deno.readTextFileSync(site.gridFile(-1)));
   for (const entry of Object.values(grid.agents)) delete entry.compatibility;

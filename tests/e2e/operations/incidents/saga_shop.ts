@@ -24,8 +24,8 @@ export default defineWorkflow({
       ${
       either(
         "unguardedBug",
-        "if (/declined/.test(error.message)) throw error;",
-        "if (!(error instanceof StepFailedError)) throw error;",
+        "flow.expect(error, StepFailedError, TypeError);",
+        "flow.expect(error);",
       )
     }
       yield* flow.shield(flow.run("refund", { receipt }));

@@ -29,15 +29,14 @@ function* note(flow: Flow): Task<string> {
 /** In deploy 1, a bug runs the `finally` block early. Later deploys ask for its steps only after a note. */
 function* locking(flow: Flow, sleepMs: number): Task<string[]> {
   const results = [yield* act(flow, "lock")];
-  let isBug = false;
   try {
     if (deploy === 1) throw new TypeError("a bug");
     results.push(yield* note(flow), yield* act(flow, "ship"));
   } catch (error) {
-    isBug = !/a bug|StepFailedError|CancelledError/.test(String(error));
+    flow.expect(error, TypeError);
     throw error;
   } finally {
-    if (!isBug) results.push(yield* act(flow, "unlock"));
+    results.push(yield* act(flow, "unlock"));
     yield* flow.sleep(sleepMs);
   }
   return results;

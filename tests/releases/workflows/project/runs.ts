@@ -1,7 +1,7 @@
 // A workflow whose input names one of many small programs. Several are wrong on purpose: users have stored such runs.
 // A program passes what it has seen to a later step, whose stored digest then fails a replay that sees anything else.
 
-import { CancelledError, defineWorkflow, type FlowOf, type Task } from "ovid";
+import { defineWorkflow, type FlowOf, type Task } from "ovid";
 import { z } from "zod";
 import { deploy, hourMs } from "./deploy.ts";
 import { deskProtocol } from "./desk.ts";
@@ -57,23 +57,26 @@ function* ticket(flow: Flow, isSlow: boolean): Task<number> {
 function* undoing(flow: Flow, undo: string): Task<void> {
   try {
     yield* flow.sleep(Infinity);
+  } catch (error) {
+    flow.expect(error);
+    throw error;
   } finally {
     yield* act(flow, undo);
   }
 }
 
 /** The value or the error of a task, as text. */
-function* outcomeOf(task: Task<unknown>): Task<string> {
+function* outcomeOf(flow: Flow, task: Task<unknown>): Task<string> {
   try {
     return String(yield* task);
   } catch (error) {
-    return String(error);
+    return String(flow.expect(error));
   }
 }
 
 /** Reports the outcome of a task as an effect, and returns it after the signal `go`. */
 function* report(flow: Flow, task: Task<unknown>): Task<string> {
-  const outcome = yield* outcomeOf(task);
+  const outcome = yield* outcomeOf(flow, task);
   yield* act(flow, `saw ${outcome}`);
   yield* flow.signal("go");
   return outcome;
@@ -116,7 +119,7 @@ const waiting: Record<string, Program> = {
   race: (flow) => flow.race([undoing(flow, "undo"), note(flow), win(flow)]),
   *shield(flow) {
     const paid = yield* flow.shield(act(flow, "slow pay"));
-    return [paid, yield* outcomeOf(act(flow, "ship"))];
+    return [paid, yield* outcomeOf(flow, act(flow, "ship"))];
   },
   parsedInput: (flow, { cents, round }) => report(flow, act(flow, `pay ${cents} in ${round}`)),
   parsedChildInput: (flow) =>
@@ -141,7 +144,7 @@ const failing: Record<string, Program> = {
     const charge = (function* () {
       return yield* act(flow, "failing charge");
     })();
-    yield* outcomeOf(charge);
+    yield* outcomeOf(flow, charge);
     return yield* report(flow, Object(charge));
   },
 };
@@ -153,7 +156,7 @@ const cancelled: Record<string, Program> = {
   caughtCancel: (flow) => report(flow, flow.sleep(Infinity)),
   *billing(flow) {
     for (let month = 1; month <= 3; month++) {
-      yield* act(flow, `bill ${month} after ${yield* outcomeOf(note(flow))}`);
+      yield* act(flow, `bill ${month} after ${yield* outcomeOf(flow, note(flow))}`);
     }
     return "billed";
   },
@@ -182,16 +185,15 @@ const restarted: Record<string, Program> = {
     return round < 3 ? yield* flow.restart({ program, round: round + 1, cents: round }) : round;
   },
   *restartInTry(flow, { program, round }) {
-    let isBug = false;
     try {
       yield* act(flow, `lock ${round}`);
       yield* flow.signal("go");
       return round === 1 ? yield* flow.restart({ program, round: 2 }) : round;
     } catch (error) {
-      isBug = !/a bug|StepFailedError|CancelledError/.test(String(error));
+      flow.expect(error);
       throw error;
     } finally {
-      if (!isBug) yield* act(flow, `unlock ${round}`);
+      yield* act(flow, `unlock ${round}`);
     }
   },
   *restartBesideShield(flow, { program, round }) {
@@ -213,17 +215,16 @@ const buggy: Record<string, Program> = {
   neverMended: bug,
   /** Mended as the manual of 0.1.0 says: the new code repeats the step that `finally` has taken. */
   *stuckAfterFinally(flow) {
-    let isBug = false;
     try {
       yield* act(flow, "lock");
       if (deploy < 3) bug();
       if (flow.key === "stuckAfterFinally") yield* act(flow, "unlock");
       return yield* note(flow);
     } catch (error) {
-      isBug = !/a bug|StepFailedError|CancelledError/.test(String(error));
+      flow.expect(error, TypeError);
       throw error;
     } finally {
-      if (!isBug) yield* act(flow, "unlock");
+      yield* act(flow, "unlock");
     }
   },
   *caughtBug(flow) {
@@ -231,10 +232,7 @@ const buggy: Record<string, Program> = {
       yield* act(flow, "book");
       bug();
     } catch (error) {
-      if (
-        error instanceof CancelledError ||
-        !/a bug|StepFailedError|CancelledError/.test(String(error))
-      ) throw error;
+      flow.expect(error, TypeError);
       return yield* report(flow, act(flow, "fall back"));
     }
   },
