@@ -3,6 +3,7 @@
 // replicas, backups and moves need no special case.
 
 import { indexFieldsOf } from "../../contract/index_fields.ts";
+import { checkSearch } from "../../contract/search_text.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { unlessThrown } from "../../error.ts";
 import { UpdateError } from "../../schema/updates/update_error.ts";
@@ -94,6 +95,7 @@ function lacksDefault(step: Step, key: string): boolean {
     const state = updates?.complete(dataOf(step).entities.peek(key));
     if (!updates?.lacksDefault(state) || updates.findMisfit(state) !== undefined) return false;
     if (definition.index !== undefined) indexFieldsOf(definition, state, key);
+    checkSearch(definition, state, key);
     return true;
   }) ?? false;
 }
