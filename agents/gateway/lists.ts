@@ -9,7 +9,7 @@ import type { HttpRequest } from "../../core/contract/devices.ts";
 import { indexNamesOf, indexSourceOf } from "../../core/contract/index_fields.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { lengths, validateSize } from "../../core/data/lengths.ts";
-import { literalFieldsOf } from "../../core/definitions/index_code.ts";
+import { literalFieldsOf } from "../../core/definitions/literal_fields.ts";
 import { messageOf } from "../../core/error.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
 import { resultType, validateInspection } from "../../core/messages/inspection.ts";

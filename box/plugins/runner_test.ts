@@ -1,10 +1,8 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { toFileUrl } from "@std/path";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { tokensOf } from "../../core/text/tokens.ts";
 import { Folder } from "../../tests/rigs/boxes.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
-import { Generation } from "./generation.ts";
 import { importFromProject } from "./import.ts";
 import { Runner } from "./runner.ts";
 import { deno } from "./runtime.ts";
@@ -238,20 +236,4 @@ Deno.test("a file runs once, whether Deno or the runner comes to it first", asyn
     for (const name of order) log = (await importFromProject(`${folder.path}/${name}.ts`)).default;
     assertEquals(log, order);
   }
-});
-
-Deno.test("a function has the same tokens, whether Deno or esbuild has compiled it", async () => {
-  using folder = folderOf({
-    "lib.ts": "export const limit = 3, rank = (n: number) => n;",
-    "main.ts": `import { limit, rank } from "./lib.ts";
-export default ({ total, note }: any) => ({ large: total > limit, rank: rank(total), note: note ?? undefined });`,
-  });
-  const file = `${folder.path}/main.ts`;
-  const both = [
-    await importFromProject(file),
-    await importFromProject(file, undefined, new Generation()),
-  ];
-  const [byDeno, byEsbuild] = both.map((each) => String(each.default));
-  assertStringIncludes(byEsbuild, "import_lib.rank");
-  assertEquals(tokensOf(byEsbuild), tokensOf(byDeno));
 });

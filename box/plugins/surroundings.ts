@@ -1,24 +1,25 @@
-// Finds what an agent's `index`, `search` or `queue.by` may depend on besides its own source: the
-// files of its module, their packages, the environment variables that they name, and the time zone
-// and locale. The files of the agents that it calls do not count.
+// Tells a definition what its `index`, `search` and `queue.by` depend on besides their own source:
+// the files of its module, their packages, the environment variables that they name, and the time
+// zone and locale. reach/ finds the part of those that each function can reach.
 
 import { fromFileUrl, join } from "@std/path";
 import { declarationOf } from "../../core/contract/activity.ts";
-import type { AgentDefinition, Surroundings } from "../../core/contract/definition.ts";
-import { digestOf } from "../../core/data/digest.ts";
-import {
-  dependsOnSurroundings,
-  usesLocale,
-  usesOuterNames,
-} from "../../core/definitions/index_code.ts";
-import { unlessThrown } from "../../core/error.ts";
-import { tokensOf, withoutFormatting } from "../../core/text/tokens.ts";
-import { foldersAbove, isFile, textOf } from "../if_there.ts";
-import { readSources, type Sources } from "./sources.ts";
+import type { AgentDefinition, FieldCode } from "../../core/contract/definition.ts";
+import { isOwnIndex } from "../../core/contract/index_fields.ts";
 import { withDerived } from "../../core/contract/own_parts.ts";
-import { callerFilesOf } from "./calls_in_text.ts";
+import { digestOf } from "../../core/data/digest.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { foldersAbove, isFile, textOf } from "../if_there.ts";
+import type { Analysis, Surroundings } from "./reach/analysis.ts";
+import { readSources, type Sources } from "./sources.ts";
 
 type Variables = Readonly<Record<string, string>>;
+
+/** The code that a definition comes from. */
+interface DefiningCode extends Pick<Sources, "file" | "files" | "manifests"> {
+  /** Set if the definition is somewhere in a program, and not the default export of `file`. */
+  readonly isProgram?: boolean;
+}
 
 const localeVariables = ["TZ", "LANG", "LC_ALL", "LC_MESSAGES"];
 
@@ -28,68 +29,73 @@ const lockFiles = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock
 /** The files of this program. It keeps running the code that it had at its start. */
 let program: Promise<Sources | undefined> | undefined;
 
-/** Adds its surroundings to a definition whose `index`, `search` or `queue.by` may depend on them. */
+/** Adds the digests of their code to a definition that has `index`, `search` or `queue.by`. */
 export async function withSurroundings(
   definition: AgentDefinition,
-  read: () => Sources | Promise<Sources | undefined>,
+  read: () => DefiningCode | Promise<DefiningCode>,
+  env?: Variables,
 ): Promise<AgentDefinition> {
-  const isForIndex = usesOuterNames(definition) || usesLocale(definition);
-  const queued = Object.keys(definition.activities ?? {}).filter((name) => {
-    const queue = declarationOf(definition, name)?.queue;
-    return queue !== undefined && dependsOnSurroundings(String(queue.by));
+  const hasIndex = definition.index !== undefined && !isOwnIndex(definition);
+  const queued = Object.keys(definition.activities ?? {}).flatMap((name) => {
+    const by = declarationOf(definition, name)?.queue?.by;
+    return by === undefined ? [] : [{ name, by }];
   });
-  if (!isForIndex && queued.length === 0) return definition;
-  const sources = await read();
-  if (sources === undefined) return definition;
-  const isCalled = (name: string) => Object.hasOwn(definition.calls ?? {}, name);
-  const { file, manifests } = sources;
-  const { files } = callerFilesOf(file, sources.files, isCalled);
-  const surroundings = surroundingsOf(
-    { file, files, manifests },
-    unlessThrown(() => Deno.env.toObject()) ?? {},
-  );
-  const digests = new Map(
-    queued.map((name) => [name, digestOf([surroundings.essence(), surroundings.locale])]),
-  );
+  if (!hasIndex && queued.length === 0) return definition;
+  const [code, reach] = await Promise.all([read(), import("./reach/analysis.ts")]);
+  const surroundings = surroundingsOf(code, env ?? unlessThrown(() => Deno.env.toObject()) ?? {});
+  const { exact, locale } = surroundings;
+  // The syntax trees are not kept, and a start with unchanged files needs none for its index.
+  const analyse = (): Analysis => new reach.Analysis(surroundings);
+  const analysis = queued.length === 0 ? undefined : analyse();
+  const queueDigests = new Map(queued.flatMap(({ name, by }) => {
+    const code = analysis?.codeOf(by, ["activities", name, "queue", "by"]);
+    return code === undefined || code.isSelfContained ? [] : [[name, code.digest]];
+  }));
+  let fields = hasIndex ? analysis?.fieldsOf(definition) : undefined;
+  const indexSource = {
+    exact,
+    locale,
+    fields: (): ReadonlyMap<string, FieldCode> => fields ??= analyse().fieldsOf(definition),
+  };
   return Object.freeze({
     ...definition,
-    ...withDerived(definition, { ...isForIndex && { surroundings }, queueSurroundings: digests }),
+    ...withDerived(definition, { ...hasIndex && { indexSource }, queueDigests }),
   });
 }
 
-/** The main module and its imports; undefined if the program has none, or may not read them. */
-export function readProgram(): Promise<Sources | undefined> {
+/** The main module and its imports; no files if the program has none, or may not read them. */
+export async function readProgram(): Promise<DefiningCode> {
   const file = unlessThrown(() => fromFileUrl(Deno.mainModule));
-  return program ??= file ? readSources(file).catch(() => undefined) : Promise.resolve(undefined);
+  program ??= file ? readSources(file).catch(() => undefined) : Promise.resolve(undefined);
+  const { files = new Map(), manifests = [] } = await program ?? {};
+  return { file: file ?? "", files, manifests, isProgram: true };
 }
 
-export function surroundingsOf(
-  { file, files, manifests }: Pick<Sources, "file" | "files" | "manifests">,
+function surroundingsOf(
+  { file, files, manifests, isProgram }: DefiningCode,
   env: Variables,
 ): Surroundings {
-  const locks = foldersAbove(file).flatMap((folder) => lockFiles.map((name) => join(folder, name)));
-  const lock = manifests.length > 0 ? locks.find(isFile) ?? [] : [];
+  const locks = () =>
+    foldersAbove(file).flatMap((folder) => lockFiles.map((name) => join(folder, name)));
+  const lock = manifests.length > 0 ? locks().find(isFile) ?? [] : [];
   const packages = digestOf(manifests.concat(lock).map((path) => withLineFeeds(textOf(path))));
   // The paths are left out, since a project may move.
-  const digestBy = (read: (text: string, path: string) => string): number => {
-    const texts = Array.from(files, ([path, { text }]) => read(withLineFeeds(text), path));
-    return digestOf([texts, packages, variablesNamedIn(texts.join("\n"), env)]);
-  };
+  const texts = Array.from(files.values(), ({ text }) => withLineFeeds(text));
+  const variablesIn = (code: string): Variables => variablesNamedIn(code, env);
   const offsets = [0, 6].map((month) => new Date(2026, month).getTimezoneOffset());
-  let essence: number | undefined;
   return {
-    exact: digestBy((text) => text),
-    // The tokenizer would take `//` in the text of JSX for a comment.
-    essence: () =>
-      essence ??= digestBy((text, path) => /\.([cm]?[jt]s|json)$/.test(path) ? bare(text) : text),
+    file,
+    files,
+    isPlugin: !isProgram,
+    packages,
+    variablesIn,
+    exact: digestOf([texts, packages, variablesIn(texts.join("\n"))]),
     locale: digestOf([offsets, localeVariables.map((name) => env[name] ?? null)]),
   };
 }
 
 /** Git may have checked a file out with other line ends. */
 const withLineFeeds = (text = ""): string => text.replaceAll("\r\n", "\n");
-
-const bare = (text: string): string => withoutFormatting(tokensOf(text)).join(" ");
 
 /**
  * The variables that some code names, in full or by a part such as `LIMIT_`. The others must not

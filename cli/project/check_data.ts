@@ -40,6 +40,7 @@ import type { RunnableGrid } from "../../admin/load.ts";
 import { folderNames } from "../../admin/folders.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { EntityCheck, type EntityProblem } from "./check_entities.ts";
+import { type WaitingLists, waitingListsOf } from "./check_lists.ts";
 import { checkWork } from "./check_work.ts";
 import { AnswerCheck } from "./check_answers.ts";
 
@@ -55,6 +56,8 @@ export interface DataVerdict {
   readonly fault?: string;
   /** A risk of the deploy that does not fail the check. */
   readonly warning?: string;
+  /** The lists that will wait after the deploy. */
+  readonly waiting?: WaitingLists | undefined;
   /** The first entities for which `verify` has found a problem. */
   readonly entities?: readonly EntityProblem[];
 }
@@ -180,7 +183,10 @@ function tryAgent(
   const agent = roleOf(entry.type) === "replica" ? definitions.get(wholeType(entry.type)) : own;
   try {
     const instance = loadOffline(entry, own, data);
-    const found = checkAgent(instance, agent ?? own, pass);
+    const found = {
+      waiting: waitingListsOf(instance),
+      ...checkAgent(instance, agent ?? own, pass),
+    };
     if (instance.fieldWithNaN !== undefined) {
       throw nanError(instance.fieldWithNaN, `${countRecords(data.image)} records`);
     }

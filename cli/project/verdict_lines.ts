@@ -4,6 +4,7 @@ import { describeOwner } from "../../core/grid/parts.ts";
 import { printable } from "../../core/text/escape.ts";
 import { count, plural } from "../../core/text/wording.ts";
 import type { DataVerdict } from "./check_data.ts";
+import { describeWaiting } from "./check_lists.ts";
 
 const entitiesShownMax = 100;
 
@@ -24,6 +25,9 @@ export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
     const earlier = listed.getOrInsert(list, title);
     return [
       ...(faults.length === 0 ? [fine] : faults).map((text) => `${first.box}: ${text}`),
+      ...parts.flatMap(({ waiting }) =>
+        waiting === undefined ? [] : `  ${describeWaiting(waiting)}`
+      ),
       ...parts.flatMap(({ warning }) => warning === undefined ? [] : `  warning: ${warning}`),
       ...entities.length === 0 ? [] : [earlier === title ? list : `  as for ${earlier}`],
       ...entities.length > entitiesShownMax ? [`  --json names ${entities.length} of them`] : [],

@@ -1,13 +1,11 @@
-// Splits JavaScript into tokens, and finds the parts of a function among them. Stores keep digests
-// of an index's tokens (../definitions/index_code.ts). So if the same code is split in another way,
-// lists on its fields wait for one rebuild that they do not need.
+// Splits JavaScript into tokens, and finds the parts of a function among them.
 
 import jsTokens from "js-tokens";
 import { assert } from "../error.ts";
 
 export type Tokens = readonly string[];
 
-/** The pieces of an operator or a number, as they are digested: `?.` has two, and `1.5` has three. */
+/** The pieces of an operator or a number: `?.` has two, and `1.5` has three. */
 const piece = /\w+|=>|[!=]==?|\.\.\.|./g;
 
 /**
@@ -34,36 +32,7 @@ export function tokensOf(source: string): Tokens {
       tokens.push(")");
     } else if (!/Comment|WhiteSpace|LineTerminator/.test(type)) tokens.push(value);
   }
-  return source.includes("import_") || source.includes("void 0") ? asWritten(tokens) : tokens;
-}
-
-/** The source with each number in its shortest decimal form. esbuild writes `1e-3` for `0.001`, and `1.1` for `1.10`. */
-export function withPlainNumbers(source: string): string {
-  return Array.from(
-    jsTokens(source),
-    ({ type, value }) =>
-      type === "NumericLiteral" && !value.endsWith("n") ? Number(value.replaceAll("_", "")) : value,
-  ).join("");
-}
-
-/** Undoes how esbuild spells `undefined` and an imported name: `void 0`, `import_lib.f`, and `(0, import_lib.f)` in a call. */
-function asWritten(tokens: Tokens): Tokens {
-  const isImport = (at: number): boolean =>
-    (tokens[at]?.startsWith("import_") ?? false) && tokens[at + 1] === "." &&
-    tokens[at - 1] !== ".";
-  const written: string[] = [];
-  for (let at = 0; at < tokens.length; at++) {
-    const [first = "", second, third] = tokens.slice(at, at + 3);
-    if (first === "void" && second === "0") {
-      written.push("undefined");
-      at += 1;
-    } else if (first === "(" && second === "0" && third === "," && isImport(at + 3)) {
-      written.push(tokens[at + 5] ?? "");
-      at += 6;
-    } else if (isImport(at)) at += 1;
-    else written.push(first);
-  }
-  return written;
+  return tokens;
 }
 
 /** Removes what formatters disagree on: quotes, semicolons, last commas, and the parentheses in `(x) =>`. */
@@ -77,8 +46,6 @@ export function withoutFormatting(tokens: Tokens): Tokens {
     return `"${token.slice(1, -1).replaceAll(/\\(["'])|\\./g, (all, quote) => quote ?? all)}"`;
   });
 }
-
-export const isName = (token: string): boolean => /^[\p{L}_$]/u.test(token);
 
 const depthChangeOf = (token = " "): number =>
   Number("([{".includes(token)) - Number(")]}".includes(token));

@@ -6,7 +6,7 @@ import type { IndexedFields } from "../contract/index_fields.ts";
 import { isPlainObject } from "../data/data.ts";
 import { isObject } from "../data/record.ts";
 import { weakField } from "../data/weak_field.ts";
-import { literalFieldsOf } from "../definitions/index_code.ts";
+import { literalFieldsOf } from "../definitions/literal_fields.ts";
 import { callPure } from "../pure_code.ts";
 import { describeIssues } from "../schema/schema.ts";
 import type { Workflow } from "./flow.ts";

@@ -4,7 +4,6 @@ import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
 import { Stepper } from "../../tests/rigs/stepper.ts";
-import { changedFields, indexCodeOf, usesOuterNames } from "../definitions/index_code.ts";
 import { MapStores } from "../host/store/map_store.ts";
 import { storeLimits } from "../host/store/rules.ts";
 import { defineWorkflow } from "./define.ts";
@@ -81,12 +80,4 @@ Deno.test("a deploy that adds or changes index reaches the runs that have ended 
   const index = ({ user }) => ({ user: user.toUpperCase() });
   assertEquals(found({ user: "BOB" }, { index }), "bob");
   assertMatch(found({ user: "BOB" }, {}), /no field "user"/);
-});
-
-Deno.test("after an edit, lists wait for the fields of the input, and not for status", () => {
-  const index = ({ user }) => ({ user });
-  const before = indexCodeOf(workflowWith({ index }));
-  assertEquals(changedFields(before, workflowWith({ index })), []);
-  assertEquals(changedFields(before, workflowWith({ index, version: 2 })), ["user"]);
-  assertEquals([{}, { index }].map((parts) => usesOuterNames(workflowWith(parts))), [false, true]);
 });

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { changedFields, indexCodeOf } from "../../core/definitions/index_code.ts";
+import { indexChangeOf } from "../../core/definitions/index_code.ts";
 import type { EntityList, ListOptions } from "../../core/messages/inspection.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { article, articles } from "../../tests/rigs/articles.ts";
@@ -63,5 +63,6 @@ Deno.test("runs are listed newest first, whether they have restarted or ended", 
 });
 
 Deno.test("a new version of a workflow makes no list wait", () => {
-  assertEquals(changedFields(indexCodeOf(countdown), { ...countdown, version: 2 }), []);
+  const { code } = indexChangeOf(undefined, countdown, false);
+  assertEquals(indexChangeOf(code, { ...countdown, version: 2 }, false).fields, []);
 });

@@ -4,11 +4,12 @@ import { z } from "zod";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { ChangingCode } from "./changing_code.ts";
+import { withIndexSource } from "./index_source.ts";
 
 const text = z.string().default("");
 
 export const userOf = (more: object): AgentDefinition =>
-  defineAgent({
+  withIndexSource(defineAgent({
     type: "user",
     keyedBy: "key",
     protocol: {
@@ -30,7 +31,7 @@ export const userOf = (more: object): AgentDefinition =>
       },
     },
     ...more,
-  });
+  }));
 
 type User = { readonly email: string; readonly site: string };
 

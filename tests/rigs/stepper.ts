@@ -11,6 +11,7 @@ import type { Storage } from "../../core/host/store/storage.ts";
 import { agentId } from "../../core/id.ts";
 import { boxId, plainGrid } from "../../sim/world/plain_grid.ts";
 import { finish } from "../../core/data/capture.ts";
+import { withIndexSource } from "./index_source.ts";
 
 const self = agentId("agent");
 
@@ -63,7 +64,7 @@ export class Stepper {
         agent: { type: "own", box: "here", attrs: this.attrs, routes: { peer: ["peer"] } },
         peer: { type: "other", box: "there" },
       }),
-      definitions: new Map([["own", definition]]),
+      definitions: new Map([["own", withIndexSource(definition)]]),
       seed: ++this.#lives,
       checks: true,
       storage: this.storage,

@@ -49,7 +49,7 @@ for (const [name, bug] of Object.entries(bugs)) {
   for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard }]) {
     for (const snapshots of ["often", "never"]) {
       const where = `${Object.keys(place).at(-1)} and snapshots ${snapshots}`;
-      Deno.test(`a graceful stop keeps the values known despite a failing ${name}, with ${where}`, () => {
+      Deno.test(`after a graceful stop, a failing ${name} leaves only what it may change unknown, with ${where}`, () => {
         const unique = place.shard ? undefined : ["email"];
         const grid = new Users(place, userOf({ unique }), snapshots);
         const own = place.boxes ?? [place.box];
@@ -62,6 +62,12 @@ for (const [name, bug] of Object.entries(bugs)) {
           }
         }
         assertEquals(shown(grid, { failing: true }), ["a"]);
+        if (name === "upgrade") {
+          // An upgrade may change any field, so the former value decides nothing.
+          assertEquals([grid.count("al"), grid.count("ann")], ["unknown", "unknown"]);
+          if (unique) assertEquals(grid.save("e", "ann"), "unknown");
+          return;
+        }
         assertEquals([grid.count("al"), grid.count("ann"), grid.save("b", "al")], [0, 1, "ok"]);
         if (unique) assertEquals(grid.save("e", "ann"), "taken");
       });

@@ -5,7 +5,7 @@ import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 import { valueBytesMax, wrapperBytesMax } from "../../data/lengths.ts";
-import { withDerived } from "../../contract/own_parts.ts";
+import { withIndexSource } from "../../../tests/rigs/index_source.ts";
 import { MemoryIndex } from "../index/memory_index.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 
@@ -150,7 +150,7 @@ Deno.test("after a deploy, only the lists of a new field or a new order wait, al
   assertEquals(lists.map((list) => listAll(agent, list).length), [1000, 500, 1000, 1000]);
 });
 
-Deno.test("the first list notices a rare value that an upgrade has renamed out of sight", () => {
+Deno.test("all lists wait after an upgrade, which may change any field", () => {
   const agent = filled(1000, indexes[0]);
   agent.act("100900", "note:canceled");
   agent.checkpoint();
@@ -158,6 +158,25 @@ Deno.test("the first list notices a rare value that an upgrade has renamed out o
   agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: respell }));
   const where = { last: "cancelled" };
   assertEquals(agent.inspect("list", { where }).code, "indexing");
+  assertEquals(agent.inspect("list", { where: { count: 2 } }).code, "indexing");
+  agent.advance(1000);
+  assertEquals(keysOf(listAll(agent, { where })), ["100900"]);
+});
+
+Deno.test("the first list notices a rare value that has changed for a reason outside the code", () => {
+  const spellings = new Map();
+  const index = ({ notes }) => ({
+    last: spellings.get(notes.at(-1)) ?? notes.at(-1),
+    count: notes.length,
+  });
+  const agent = filled(1000, index);
+  agent.act("100900", "note:canceled");
+  agent.checkpoint();
+  spellings.set("canceled", "cancelled");
+  agent.restart();
+  const where = { last: "cancelled" };
+  assertEquals(agent.inspect("list", { where }).code, "indexing");
+  assertEquals(keysOf(listAll(agent, { where: { count: 2 } })), ["100900"]);
   agent.advance(1000);
   assertEquals(keysOf(listAll(agent, { where })), ["100900"]);
 });
@@ -169,9 +188,7 @@ Deno.test("after a change of the agent's files, only a field that calls a functi
   const agent = filled(1000, index);
   const deploy = (files: number) => {
     agent.checkpoint();
-    const surroundings = { exact: files, essence: () => files, locale: 0 };
-    const account = accountOf({ index });
-    agent.restart({ ...account, ...withDerived(account, { surroundings }) });
+    agent.restart(withIndexSource(accountOf({ index }), files));
     return [{ isRare: true }, { count: 1 }].map((where) => agent.inspect("list", { where }).code);
   };
   agent.act("100900", "note:odd");

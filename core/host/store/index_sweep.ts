@@ -2,9 +2,8 @@
 // since a deploy may change them. A sample is checked before the first list query, and then all
 // entities in the background. A small store is checked in full before that query.
 
-import type { IndexedFields } from "../../contract/index_fields.ts";
+import { type IndexedFields, isOwnIndex } from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
-import { usesOuterNames } from "../../definitions/index_code.ts";
 import { isLostRow, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { allSortKeys, type StoreIndex } from "../../store_index.ts";
 import {
@@ -89,7 +88,7 @@ export function prepareIndex(data: KeyedData): void {
   };
   if (!index.isSampled) {
     // A function that `index` calls may have read anything, such as a file.
-    sweepUpTo(usesOuterNames(entities.code.definition) ? sampleMax.entities : sweptAtOnce.rows);
+    sweepUpTo(isOwnIndex(entities.code.definition) ? sweptAtOnce.rows : sampleMax.entities);
   }
   sampleIndex(data);
   if (index.isBuilding) sweepUpTo(builtAtOnce);
