@@ -23,7 +23,7 @@ import { receivedIn } from "../core/workflow/received.ts";
 import type { Run } from "../core/workflow/run.ts";
 import { loadStates } from "./field_check.ts";
 import { withParts } from "./replicated/definitions.ts";
-import { loadOffline, openStates, type StoredData } from "./stored_states.ts";
+import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
 
 /** The code that would read the data. */
 export interface ReadingCode {
@@ -127,15 +127,12 @@ class StoredContents implements Contents {
   }
 
   /** The states as they were written, before `upgrade`; undefined if the data cannot be opened. */
-  #unconverted(): IteratorObject<readonly [string | null, StoredState]> | undefined {
+  #unconverted(): Generator<readonly [string | null, StoredState]> | undefined {
     const agent = this.#agent;
     const standIn = new Map([[wholeType(this.#entry.type), unconverted(agent)]]);
     const definitions = withParts(standIn, this.#reader.grid);
     const states = unlessThrown(() => loadStates(this.#entry, definitions, this.#data));
-    return states && Iterator.from(states.keys()).flatMap((key) => {
-      const stored = unlessThrown(() => storedStateOf(agent, fieldsOf(states.get(key))));
-      return stored && Object.keys(stored.state).length > 0 ? [[key, stored] as const] : [];
-    });
+    return states && storedStatesIn(agent, states);
   }
 
   *#comparedWork(subject: string): Generator<Compared> {
@@ -163,6 +160,17 @@ class StoredContents implements Contents {
         yield compared(describeOwner("the open run", key), value);
       }
     }
+  }
+}
+
+/** Leaves out a state that is empty, or cannot be loaded. */
+function* storedStatesIn(
+  agent: AgentDefinition,
+  states: StoredStates,
+): Generator<readonly [string | null, StoredState]> {
+  for (const key of states.keys()) {
+    const stored = unlessThrown(() => storedStateOf(agent, fieldsOf(states.get(key))));
+    if (stored && Object.keys(stored.state).length > 0) yield [key, stored];
   }
 }
 

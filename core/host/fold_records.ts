@@ -10,8 +10,8 @@ const foldMsMax = 15_000;
 const pollMs = 5;
 
 /** Whether the records of these agents must be folded. */
-export const needsFolding = (definitions: Iterable<AgentDefinition | undefined>): boolean =>
-  Iterator.from(definitions).some((each) => each?.derived?.applyDigest !== undefined);
+export const needsFolding = (definitions: readonly (AgentDefinition | undefined)[]): boolean =>
+  definitions.some((each) => each?.derived?.applyDigest !== undefined);
 
 /**
  * Makes a snapshot, and waits until it has ended or the timeout. The caller lets no agent append meanwhile, if all records
