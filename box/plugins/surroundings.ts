@@ -1,5 +1,5 @@
-// Tells a definition what its `index`, `search` and `queue.by` depend on besides their own source:
-// the files of its module, their packages, the environment variables that they name, and the time
+// Tells a definition what its `index`, `search`, `queue.by` and `apply` depend on besides their own
+// source: the files of its module, their packages, the environment variables that they name, and the time
 // zone and locale. reach/ finds the part of those that each function can reach.
 
 import { fromFileUrl, join } from "@std/path";
@@ -29,7 +29,7 @@ const lockFiles = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock
 /** The files of this program. It keeps running the code that it had at its start. */
 let program: Promise<Sources | undefined> | undefined;
 
-/** Adds the digests of their code to a definition that has `index`, `search` or `queue.by`. */
+/** Adds the digests of their code to a definition that has `index`, `search`, `queue.by` or `apply`. */
 export async function withSurroundings(
   definition: AgentDefinition,
   read: () => DefiningCode | Promise<DefiningCode>,
@@ -40,17 +40,20 @@ export async function withSurroundings(
     const by = declarationOf(definition, name)?.queue?.by;
     return by === undefined ? [] : [{ name, by }];
   });
-  if (!hasIndex && queued.length === 0) return definition;
+  const replayed = Object.entries(definition.derived?.replayed ?? {});
+  const isAnalysedNow = queued.length + replayed.length > 0;
+  if (!hasIndex && !isAnalysedNow) return definition;
   const [code, reach] = await Promise.all([read(), import("./reach/analysis.ts")]);
   const surroundings = surroundingsOf(code, env ?? unlessThrown(() => Deno.env.toObject()) ?? {});
   const { exact, locale } = surroundings;
   // The syntax trees are not kept, and a start with unchanged files needs none for its index.
   const analyse = (): Analysis => new reach.Analysis(surroundings);
-  const analysis = queued.length === 0 ? undefined : analyse();
+  const analysis = isAnalysedNow ? analyse() : undefined;
   const queueDigests = new Map(queued.flatMap(({ name, by }) => {
     const code = analysis?.codeOf(by, ["activities", name, "queue", "by"]);
     return code === undefined || code.isSelfContained ? [] : [[name, code.digest]];
   }));
+  const applyDigests = replayed.map(([name, own]) => analysis?.codeOf(own, [name], false).digest);
   let fields = hasIndex ? analysis?.fieldsOf(definition) : undefined;
   const indexSource = {
     exact,
@@ -59,7 +62,11 @@ export async function withSurroundings(
   };
   return Object.freeze({
     ...definition,
-    ...withDerived(definition, { ...hasIndex && { indexSource }, queueDigests }),
+    ...withDerived(definition, {
+      ...hasIndex && { indexSource },
+      ...replayed.length > 0 && { applyDigest: digestOf(applyDigests) },
+      queueDigests,
+    }),
   });
 }
 

@@ -3,14 +3,20 @@
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
+import { withDerived } from "../contract/own_parts.ts";
 import { callPure } from "../pure_code.ts";
 
 /** The parts that replace `apply` and `upgrade`. Ovid's own functions need no guard. */
 export function pureParts(definition: AgentDefinition): Partial<AgentDefinition> {
-  const { apply, upgrade, system } = definition;
+  const { apply, durable, upgrade, system } = definition;
   if (system !== undefined || isWorkflow(definition)) return {};
   return {
-    ...apply && { apply: pure("apply", apply) },
+    ...apply && {
+      apply: pure("apply", apply),
+      ...withDerived(definition, {
+        replayed: { apply, ...typeof durable === "function" && { durable } },
+      }),
+    },
     ...upgrade && { upgrade: pure("upgrade", upgrade) },
   };
 }

@@ -6,6 +6,7 @@ import type { Schema } from "../../../core/schema/schema.ts";
 import type { SandboxShape } from "./protocol.ts";
 import { withDerived } from "../../../core/contract/own_parts.ts";
 import { defaultClients } from "../../../core/workflow/protocol.ts";
+import { digestOf } from "../../../core/data/digest.ts";
 import { mapValues } from "../../../core/data/record.ts";
 
 /** Replaces the URL of the plugin's code in stacks that come from a sandbox. */
@@ -42,12 +43,16 @@ function byInSandbox(): never {
 }
 
 /** A definition that describes a type and has no code. */
-export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
+export function standIn(
+  shape: SandboxShape,
+  attrs: Schema<unknown>,
+  code: string,
+): AgentDefinition {
   const { messages, activities, calls, indexed, stops, judged: _judged, made: _made, ...rest } =
     shape;
   const { searched, served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
   const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...last } = others;
-  const { "~recordsEdits": recordsEdits, ...verbatim } = last;
+  const { "~recordsEdits": recordsEdits, "~hasApply": hasApply, ...verbatim } = last;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
@@ -70,6 +75,8 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
       meaning,
       children,
       ...recordsEdits && { recordsEdits },
+      // The box does not analyse the code of a sandbox, so any edit counts as one of `apply`.
+      ...hasApply && { applyDigest: digestOf(code) },
       ...hasDefaultClients && { defaultClients },
     }),
     ...declared && { activities: Object.fromEntries(declared) },

@@ -85,13 +85,17 @@ export class Analysis {
     return fields.set(searchField, this.codeOf(definition.search, ["search"]));
   }
 
-  /** The code of the function that a definition has at this path. */
-  codeOf(option: unknown, path: readonly string[]): FieldCode {
-    return this.#codeOf(parseFunction(String(option)), { path });
+  /**
+   * The code of the function that a definition has at this path.
+   *
+   * @param countsLocale Whether another time zone or locale may give it another digest.
+   */
+  codeOf(option: unknown, path: readonly string[], countsLocale = true): FieldCode {
+    return this.#codeOf(parseFunction(String(option)), { path }, countsLocale);
   }
 
   /** @param running The function as the runtime has it. */
-  #codeOf(running: FunctionNode | undefined, query: OptionQuery): FieldCode {
+  #codeOf(running: FunctionNode | undefined, query: OptionQuery, countsLocale = true): FieldCode {
     const outline = running && outlineOf(running);
     const reads = running && readsOf(running);
     const text = outline?.words.join(" ") ?? "";
@@ -103,7 +107,10 @@ export class Analysis {
       return { digest: digestOf(text), reads, usesOuterNames, isSelfContained: true };
     }
     const reached = hasThis ? undefined : usesOuterNames ? this.#digestOfOption(query) : text;
-    const digest = digestOf([reached ?? [text, this.#digestOfAll()], this.#surroundings.locale]);
+    const digest = digestOf([
+      reached ?? [text, this.#digestOfAll()],
+      countsLocale && this.#surroundings.locale,
+    ]);
     return { digest, reads, usesOuterNames, isSelfContained: false };
   }
 
