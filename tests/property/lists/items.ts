@@ -4,6 +4,7 @@ import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { drawPhrase, type Phrase } from "./texts.ts";
+import { withIndexSource } from "../../rigs/index_source.ts";
 
 /** What a deploy can change. */
 export interface Code {
@@ -89,7 +90,7 @@ export const indexOf = (code: Code, state) =>
 
 export function itemsOf(code: Code): AgentDefinition {
   const upgrade = upgradeOf(code);
-  return defineAgent({
+  const definition = defineAgent({
     type: "item",
     keyedBy: "key",
     version: code.version,
@@ -125,6 +126,7 @@ export function itemsOf(code: Code): AgentDefinition {
       },
     },
   });
+  return withIndexSource(definition);
 }
 
 /** The next code, and what lists may have to wait for: a field, "order" and a field, or "search". */
