@@ -88,7 +88,7 @@ export class ClientHost {
       definitions: new Map([[definition.type, definition]]),
       seed,
       isClient: (agent) => agent === asker,
-      isInProcess: (agent) => agent === asker,
+      localAsker: asker,
       // Monotonic time stands still while the machine is suspended.
       wallNow: () => clock.wallNow(),
     });

@@ -11,7 +11,11 @@ import { plainSchema, type Schema } from "../schema/schema.ts";
 
 type Handler = AgentDefinition["on"][string];
 
-type AnsweringContext = { answer(message: object): void };
+interface AnsweringContext {
+  /** What the handler's latest call of `ask`, `askTo`, `run` or `cancel` has returned. */
+  readonly returned?: unknown;
+  answer(message: object): void;
+}
 
 /** The schema of the answer to a request that is declared with `null`. */
 export const doneSchema: Schema<unknown> = plainSchema((value) => ({ value }), {
@@ -52,18 +56,30 @@ export function returningParts(definition: AgentDefinition): Partial<AgentDefini
     on: mapValues(on, (handler, name) => {
       const type = ownValue(answers, name);
       if (type === undefined) return handler;
-      return type === null ? answeringDone(handler) : answeringReturned(handler, type);
+      return type === null ? answeringDone(handler, name) : answeringReturned(handler, type);
     }),
   };
 }
 
-function answeringDone(handler: Handler): Handler {
-  return function (this: unknown, state, message, ctx): Done {
-    const result = handler.call(this, state, message, ctx);
-    (ctx as AnsweringContext).answer({ type: doneType });
-    return result;
+function answeringDone(handler: Handler, request: string): Handler {
+  return function (this: unknown, state, message, context): Done {
+    const ctx = context as AnsweringContext;
+    const result: unknown = handler.call(this, state, message, ctx);
+    // An arrow function returns the result of its call. The host has a better error for a promise.
+    if (result !== undefined && result !== ctx.returned && !saysNoMoreThanDone(result)) {
+      if (result instanceof Promise) return result as unknown as Done;
+      throw new TypeError(
+        `on.${request} has returned a value, but requests.${request} is null, so its caller would get only ${doneType}. Declare its answer in requests, or return nothing`,
+      );
+    }
+    ctx.answer({ type: doneType });
   };
 }
+
+const saysNoMoreThanDone = (result: unknown): boolean =>
+  result === null ||
+  (isFields(result) &&
+    Object.entries(result).every(([name, value]) => name === "type" && value === doneType));
 
 function answeringReturned(handler: Handler, type: string): Handler {
   return function (this: unknown, state, message, ctx): Done {

@@ -1,5 +1,4 @@
-// Questions and answers have the same limit of size wherever their agents are. Within one box, a
-// larger one only causes a warning.
+// Questions and answers have the same limit of size wherever their agents are.
 
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { defineAgent, defineWorkflow } from "ovid";
@@ -8,7 +7,7 @@ import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import { largeValueEvent, valueBytesMax } from "../../core/data/lengths.ts";
+import { valueBytesMax } from "../../core/data/lengths.ts";
 import { rig } from "../../sim/rig/rig.ts";
 import { makeAsker } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
@@ -43,10 +42,9 @@ const talker = defineAgent({
   onAnswer: {
     fill: (_, [{ text }], ctx) => ctx.send("ann", { type: "said", what: `got ${text.length}` }),
   },
-  onTimeout: { fill: (_, _question, ctx, why) => ctx.send("ann", { type: "said", what: why }) },
 });
 
-/** A world in which `first` asks `second`. `exchange` takes the lengths of the two texts. */
+/** A world in which `first` asks `second`. The result takes the lengths of the two texts. */
 function worldAt(place: object) {
   const entry = { type: "talker", routes: { ann: ["ann"] }, ...place };
   const agents = { first: entry, second: entry, ann: { type: "asker", box: "127.0.0.1:4" } };
@@ -54,35 +52,34 @@ function worldAt(place: object) {
   assert(grid !== undefined);
   const types = [talker, vrClient, makeAsker("asker", ["go"], ["said"])];
   const definitions = withParts(new Map(types.map((each) => [each.type, each])), grid);
-  const notes: string[] = [];
   const world = new World({ grid: asNew(grid, definitions), definitions, seed: 1n });
-  world.observe((event) => void (event.kind === "note" && notes.push(event.note.event)));
   world.start();
   world.runFor(500);
-  const exchange = (out: number, back: number) => {
+  return (out: number, back: number) => {
     const { length } = world.printed("ann");
     world.line("ann", `first go ${JSON.stringify({ key: "k", out, back })}`);
     world.runUntil(() => world.printed("ann").length > length, { withinMs: 20_000 });
     return world.printed("ann")[length];
   };
-  return { notes, exchange };
 }
 
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
 
-Deno.test("shards exchange values up to the limit, and a larger one ends its question", () => {
-  const { exchange } = worldAt({ boxes, shard: { by: "key", into: 2 } });
-  const most = valueBytesMax - 64;
-  assertStringIncludes(exchange(most, most), `got ${most}`);
-  assertStringIncludes(exchange(valueBytesMax, 0), "Cannot ask fill, which is too large");
-  assertStringIncludes(exchange(0, valueBytesMax), "the answer is too large: it has 4194331 bytes");
-});
+const places = {
+  shards: { boxes, shard: { by: "key", into: 2 } },
+  "agents of one box": { box: boxes[0] },
+};
 
-Deno.test("agents of one box exchange larger values, with a warning for each", () => {
-  const { notes, exchange } = worldAt({ box: boxes[0] });
-  assertStringIncludes(exchange(valueBytesMax, valueBytesMax), `got ${valueBytesMax}`);
-  assertEquals(notes.filter((event) => event === largeValueEvent).length, 2);
-});
+for (const [who, place] of Object.entries(places)) {
+  Deno.test(`${who} exchange values up to the limit, and a larger one fails its step`, () => {
+    const exchange = worldAt(place);
+    const most = valueBytesMax - 64;
+    assertStringIncludes(exchange(most, most), `got ${most}`);
+    assertStringIncludes(exchange(valueBytesMax, 0), "Cannot ask fill, which is too large");
+    const fault = 'Agent "second" faulted: Cannot answer by filled: the answer is too large';
+    assertThrows(() => exchange(0, valueBytesMax), Error, fault);
+  });
+}
 
 const activities = { send: { input: z.string(), output: z.null() } };
 

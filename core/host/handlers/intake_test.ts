@@ -1,4 +1,4 @@
-import { assertEquals, assertMatch, assertThrows } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { rig } from "../../../sim/rig/rig.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
@@ -57,7 +57,7 @@ Deno.test("a repetition gets its first answer after its schema has changed", () 
   assertEquals(say("two")[0].code, "invalid");
 });
 
-Deno.test("an answer that no link could carry is an error for its caller, by its bytes", () => {
+Deno.test("an answer that no link could carry fails its step, by its bytes", () => {
   const agent = start();
   const say = (text: string) => agent.request("ann", { type: "say", key: "a", n: 1, text }).answer;
   const room = valueBytesMax - JSON.stringify(say("")).length;
@@ -68,9 +68,9 @@ Deno.test("an answer that no link could carry is an error for its caller, by its
     "Cannot ask say, which is too large",
   );
   for (const text of ["x".repeat(room + 1), "€".repeat(room / 3 + 1), "\0".repeat(room / 6 + 1)]) {
-    assertEquals(say(text).code, "tooLarge");
-    agent.deliver("ann", { type: "plain", key: "a", id: 1, text: text + text });
-    assertMatch(agent.sent.at(-1).message.why, /too large: it has \d+ bytes/);
+    const plain = { type: "plain", key: "a", id: 1, text: text + text };
+    assertThrows(() => say(text), RangeError, "the answer is too large");
+    assertThrows(() => agent.deliver("ann", plain), RangeError, "the answer is too large");
   }
 });
 

@@ -57,7 +57,6 @@ export function checkStep(step: CheckedStep, effects: EffectRecorder, result: un
     instance.requireStorable(checks ? checkingBudget : servingBudget);
   }
   if (scope === undefined) return;
-  if (scope.answerLength !== undefined) effects.requireLength(scope.answerLength);
   const isDone = scope.answer ||
     (scope.isAnswered && !scope.hasSent && step.completed === undefined);
   if (scope.caller !== undefined && !isDone) checkAnswerable(step, scope, scope.caller, result);

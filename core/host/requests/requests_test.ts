@@ -244,7 +244,7 @@ Deno.test("a definition whose requests contradict it is refused", () => {
   refused({ queries: { add: "total" } }, "add is in both requests and queries");
 });
 
-Deno.test("an answer that is too large is not stored, and a repetition gets the same failure", () => {
+Deno.test("an answer that is too large fails its step, which then has no effect", () => {
   const agent = new Stepper(defineAgent({
     type: "archive",
     protocol: { export: z.object({}), file: z.object({ text: z.string() }) },
@@ -257,10 +257,8 @@ Deno.test("an answer that is too large is not stored, and a repetition gets the 
       },
     },
   }));
-  const first = agent.request("ann", 1, { type: "export" });
-  assertEquals(codeOf(first), "tooLarge");
+  const failure = agent.request("ann", 1, { type: "export" });
+  assertStringIncludes(failure.why, "Cannot answer by file: the answer is too large");
   agent.restart();
-  assertEquals(agent.request("ann", 1, { type: "export" }), first);
-  const stored = agent.ledger.answers.sessions.recent.get("ann").answers.get(1);
-  assertEquals([stored.code, agent.durable.exports], ["tooLarge", 1]);
+  assertEquals([failure.code, agent.durable.exports], [undefined, 0]);
 });

@@ -24,7 +24,6 @@ const warnings = [
   "activity.unfit",
   "activity.unusable",
   "answer.too_large",
-  "value.too_large",
   "signal.unexpected",
   "snapshot.differs",
   "state.nan",
