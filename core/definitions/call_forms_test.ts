@@ -48,7 +48,7 @@ const callers = {
       ...audit ? { calls: { audit } } : { asks: { log: "ok" } },
       requests: { start: "run" },
       durable,
-      on: { start: (_, { key }, ctx) => void ctx.ask("audit", { type: "log", key, stray: 1 }) },
+      on: { start: (_, { key }, ctx) => void ctx.ask("audit", { type: "log", key }) },
       onAnswer: {
         [audit ? "audit.log" : "log"]: (_, [{ type }], ctx) =>
           ctx.answer({ type: "run", output: type }),

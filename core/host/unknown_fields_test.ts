@@ -44,6 +44,10 @@ const bodiesOf = (all: Record<string, unknown>): Record<string, unknown> =>
     }),
   );
 
+/** Where unknown fields are dropped, one in an input or a question would fail the step. */
+const storedOf = (option: Option, given: typeof known) =>
+  option.unknownFields === "keep" ? given : known;
+
 function agentWith(body: Body, option: Option, given: typeof known, seen: Record<string, unknown>) {
   return rig(
     defineAgent({
@@ -59,11 +63,12 @@ function agentWith(body: Body, option: Option, given: typeof known, seen: Record
       on: {
         put(_, message, ctx) {
           seen.request = message;
-          ctx.ask("other", { type: "ask", ...given });
-          ctx.ask("other", { type: "ask", ...given }, { durable: true });
+          const stored = storedOf(option, given);
+          ctx.ask("other", { type: "ask", ...stored });
+          ctx.ask("other", { type: "ask", ...stored }, { durable: true });
           ctx.send("other", { type: "news", ...given });
           ctx.publish({ type: "news", ...given });
-          ctx.run("work", given);
+          ctx.run("work", stored);
           ctx.answer({ type: "is", ...given });
         },
         get(_, message, ctx) {
@@ -122,9 +127,9 @@ function throughWorkflow(body: Body, option: Option, given: typeof known): Recor
       *run(flow, input) {
         seen.input = input;
         seen.signal = yield* flow.signal("go");
-        seen.result = yield* flow.run("work", given);
-        seen.told = yield* flow.ask("other", { type: "ask", ...given });
-        seen.child = yield* flow.child("other", given);
+        seen.result = yield* flow.run("work", storedOf(option, given));
+        seen.told = yield* flow.ask("other", { type: "ask", ...storedOf(option, given) });
+        seen.child = yield* flow.child("other", storedOf(option, given));
         flow.publish({ type: "news", ...given });
         return given;
       },

@@ -49,7 +49,8 @@ function innerOf(node: SchemaNode, input: unknown): unknown {
   return isPreprocess ? node.output : node.input;
 }
 
-function areInOrder(input: readonly unknown[], output: readonly unknown[]): boolean {
+/** Whether each element of an output of the same length seems to be made of the input's element in its place. */
+export function areInOrder(input: readonly unknown[], output: readonly unknown[]): boolean {
   const named = new Set(output.flatMap((each) => isFields(each) ? Object.keys(each) : []));
   return input.every((sent, at) =>
     isAlike(sent, output[at]) &&

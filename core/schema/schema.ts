@@ -66,9 +66,12 @@ export function validate<T>(schema: Schema<T>, value: unknown): Validation<T> {
     // Zod also returns a promise when its own code throws, as on a length that is an object.
     return refused("the schema gave no answer at once: it is asynchronous, or its code failed");
   } catch (error) {
-    return refused(`the schema failed: ${messageOf(error)}`);
+    return refused(thrownPrefix + messageOf(error));
   }
 }
+
+/** How the issue begins if the code of a schema has thrown. */
+export const thrownPrefix = "the schema failed: ";
 
 /** A value with more parts than this is large. */
 const partsMax = 1000;

@@ -39,7 +39,7 @@ const acts = {
   name: (ctx) => ctx.request,
   remember: (ctx, state) => state.request = ctx.request,
   keep: (ctx, _state, { request = ctx.request }) => ctx.update({ kept: JSON.stringify([request]) }),
-  forget: (ctx) => ctx.update({ kept: undefined }),
+  forget: (ctx) => ctx.clear("kept"),
   passOn: (ctx) =>
     ctx.ask("probe", { ...write(`${ctx.key}+`, ["keep", "answer"]), request: ctx.request }),
   release: (ctx, { durable }) => ctx.answer(diary("released"), JSON.parse(durable.kept)[0]),

@@ -15,6 +15,8 @@ export interface Edit {
   readonly find: string | RegExp;
   /** As for `String.prototype.replaceAll`. */
   readonly replace: string;
+  /** Set if the program loads without the edit, and only the compiler or a handler's step fails. */
+  readonly isForHandler?: true;
 }
 
 export interface Break {
@@ -68,5 +70,13 @@ export const breaks: readonly Break[] = [{
     files: "archives/runs.ts",
     find: "report(flow, charge)",
     replace: "report(flow, Object(charge))",
+  }],
+}, {
+  step: "Clear a field by ctx.clear, and give ctx.update no undefined.",
+  edits: [{
+    files: "archives/accounts.ts",
+    find: ", visits: undefined });",
+    replace: ' }); ctx.clear("visits");',
+    isForHandler: true,
   }],
 }];

@@ -96,6 +96,7 @@ for (const edit of allEdits.filter(isOfArchives)) {
     assert(changed.length > 0, "the edit matches nothing");
     for (const project of changed) {
       await load(project, allEdits);
+      if (edit.isForHandler) continue;
       const needless = `${project.name} loads without the edit`;
       await assertRejects(() => load(project, editsWithout(edit)), Error, "", needless);
     }

@@ -328,7 +328,7 @@ Deno.test("a page of long keys ends where a message does", () => {
 Deno.test("a list has the answers that its query would give alone", () => {
   const agent = filled(0, indexes[0]);
   for (const [key, length] of Object.entries({ a: -200, b: 0, c: -200 })) {
-    agent.act(key, `note:${"x".repeat(valueBytesMax + length)}`, "note:x");
+    agent.act(key, `note:${"x".repeat(valueBytesMax + length)}`, "note:x", "wait");
   }
   const items = listAll(agent, { ask: { type: "get" } });
   assertEquals(items.map(({ error }) => error?.code), [undefined, "tooLarge", undefined]);

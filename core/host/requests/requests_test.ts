@@ -257,7 +257,7 @@ Deno.test("an answer that is too large fails its step, which then has no effect"
       },
     },
   }));
-  const failure = agent.request("ann", 1, { type: "export" });
+  const [failure] = agent.request("ann", 1, { type: "export" });
   assertStringIncludes(failure.why, "Cannot answer by file: the answer is too large");
   agent.restart();
   assertEquals([failure.code, agent.durable.exports], [undefined, 0]);

@@ -1,6 +1,6 @@
 // Pending work keeps the fields that it was stored with, when later code drops unknown fields.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
@@ -68,8 +68,7 @@ for (const [library, body] of Object.entries(libraries)) {
     agent.request("web", { type: "send" });
     deploy();
     assertEquals(finishAll(), Array(4).fill(whole));
-    agent.request("web", { type: "send" });
-    assertEquals(finishAll(), Array(4).fill(known));
+    assertThrows(() => agent.request("web", { type: "send" }), Error, "would drop input.to.street");
   });
 }
 
@@ -131,7 +130,7 @@ Deno.test("an activity's new input is the output of its schema, and nothing more
     activities: { ship: { input: renamed, output: z.null() } },
     on: {
       send(_state, _send, ctx) {
-        ctx.run("ship", { name: "ann", hash: "5f4dcc3b" });
+        ctx.run("ship", { name: "ann" });
         ctx.answer({ type: "ok" });
       },
     },

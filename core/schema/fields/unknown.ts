@@ -195,7 +195,7 @@ function mapElements(
 }
 
 /** A box does not validate questions and plain messages. One that fits no option still loses the fields that none of them names. */
-function optionsFor(union: UnionNode, value: Fields): readonly unknown[] {
+export function optionsFor(union: UnionNode, value: Fields): readonly unknown[] {
   const options = union.options.filter((option) => mayDescribe(option, value));
   if (options.length <= 1) return options;
   const fits = (option: unknown) => accepts(option, value);

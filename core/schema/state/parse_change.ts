@@ -4,11 +4,13 @@
 
 import { copyData, type Fields, isFields } from "../../data/data.ts";
 import { ownValue } from "../../data/record.ts";
+import { unlessThrown } from "../../error.ts";
 import type { Parser } from "../node.ts";
-import type { SchemaIssue, Validation } from "../schema.ts";
+import { type SchemaIssue, thrownPrefix, type Validation } from "../schema.ts";
 import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
 import type { Skip } from "./skipped_transform.ts";
 import { StoredParts } from "./stored_parts.ts";
+import { withKept } from "./with_kept.ts";
 import {
   anyType,
   type ArrayShape,
@@ -22,23 +24,43 @@ type Verdict = Validation<unknown>;
 
 const accepted = (value: unknown): Verdict => ({ ok: true, value });
 
-/** @param onSkip Called if the schema would have changed one of the stored parts. */
+/** What `parseChange` asks of its caller, and only if the schema changes or refuses the value. */
+export interface ChangeHooks {
+  /** Gives the names of the unknown fields that must stay. */
+  readonly findKept: () => ReadonlySet<string>;
+  /** Called if the schema would have changed one of the stored parts. */
+  readonly onSkip: (skip: Skip) => void;
+}
+
 export function parseChange(
   type: ValueType,
   value: unknown,
   stored: unknown,
-  onSkip?: (skip: Skip) => void,
+  hooks?: ChangeHooks,
 ): Verdict {
-  const whole = type.parse(value);
-  if (whole.ok && isEqual(value, whole.value)) return whole;
+  const plain = parseWhole(type, value);
+  if (plain.ok && isEqual(value, plain.value)) return plain;
+  if (typeof value !== "object" && typeof stored !== "object") return completed(type, plain);
+  const parts = new StoredParts([stored], hooks?.findKept() ?? new Set());
+  const whole = parts.kept.size === 0 ? plain : orElse(parseNew(type, value, parts.none), plain);
   if (typeof stored !== "object") return completed(type, whole);
-  const verdict = parsePart(type, value, new StoredParts([stored]));
+  const verdict = parsePart(type, value, parts);
   if (verdict.ok && whole.ok && !isEqual(verdict.value, whole.value)) {
-    onSkip?.({ given: value, kept: verdict.value, parsed: whole.value });
+    hooks?.onSkip({ given: value, kept: verdict.value, parsed: whole.value });
   }
-  // The schema may accept what one of its parts refuses, as with `catch`.
-  return completed(type, !verdict.ok && whole.ok ? whole : verdict);
+  return completed(type, orElse(verdict, whole));
 }
+
+/** Arktype writes into its own copy of a value, in which the frozen parts of a large field are still read-only. */
+function parseWhole(type: ValueType, value: unknown): Verdict {
+  const verdict = type.parse(value);
+  const hasThrown = !verdict.ok && verdict.issues[0]?.message.startsWith(thrownPrefix);
+  return hasThrown ? unlessThrown(() => type.parse(copyData(value))) ?? verdict : verdict;
+}
+
+/** The schema may accept what one of its parts refuses, as with `catch`. */
+const orElse = (byParts: Verdict, whole: Verdict): Verdict =>
+  !byParts.ok && whole.ok ? whole : byParts;
 
 /** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may be a misfit. */
 export function completed(type: ValueType, verdict: Verdict): Verdict {
@@ -81,7 +103,12 @@ function parsePart(type: ValueType, value: unknown, stored: StoredParts): Verdic
 
 /** Parses a value that is not stored as a whole. */
 function parseNew(type: ValueType, value: unknown, stored: StoredParts): Verdict {
-  return parseByParts(type, value, stored) ?? type.parse(value);
+  const byParts = parseByParts(type, value, stored);
+  if (byParts !== undefined) return byParts;
+  const whole = parseWhole(type, value);
+  return whole.ok && stored.kept.size > 0
+    ? accepted(withKept(value, whole.value, stored.kept))
+    : whole;
 }
 
 /**
@@ -89,7 +116,8 @@ function parseNew(type: ValueType, value: unknown, stored: StoredParts): Verdict
  * taken apart.
  */
 function parseByParts(type: ValueType, value: unknown, stored: StoredParts): Verdict | undefined {
-  if (stored.isEmpty || typeof value !== "object" || value === null || !hasKind(type, value)) {
+  const hasStored = !stored.isEmpty || stored.kept.size > 0;
+  if (!hasStored || typeof value !== "object" || value === null || !hasKind(type, value)) {
     return undefined;
   }
   const parsed = parseParts(type, value, stored);
@@ -130,7 +158,7 @@ function parseParts(type: ValueType, value: object, stored: StoredParts): Verdic
     case "pipe": {
       const parsed = parseByParts(type.input, value, stored);
       return parsed?.ok && typeof type.output !== "function"
-        ? type.output.parse(parsed.value)
+        ? parseNew(type.output, parsed.value, stored.none)
         : parsed;
     }
   }
@@ -175,7 +203,7 @@ function parseObject(
           value,
         ], stored),
       );
-    } else if (rest === "keep" || stored.member(name).take(value)) {
+    } else if (rest === "keep" || stored.kept.has(name) || stored.member(name).take(value)) {
       parts.push([name, accepted(value)]);
     } else if (rest === "refuse") {
       parts.push([name, { ok: false, issues: [{ message: "the schema has no such field" }] }]);

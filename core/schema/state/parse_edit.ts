@@ -16,9 +16,11 @@ import { isEqual } from "../../data/equal.ts";
 import { findLoss } from "../../data/loss.ts";
 import { isObject, ownValue } from "../../data/record.ts";
 import { hasKind } from "./differences.ts";
-import { applyRules, completed, joined, parseChange } from "./parse_change.ts";
+import { applyRules, type ChangeHooks, completed, joined, parseChange } from "./parse_change.ts";
 import { isFromState } from "./skipped_transform.ts";
 import { anyType, type ArrayShape, type ObjectShape, type ValueType } from "./value_type.ts";
+
+type FindKept = ChangeHooks["findKept"];
 
 /** Whether a value of this type may be, or have, an array or a record of any length. */
 export function isEditable(type: ValueType, met: Set<ValueType> = new Set()): boolean {
@@ -48,8 +50,9 @@ export function parseEdit(
   value: object,
   stored: object,
   edit: ValueEdit,
+  findKept: FindKept,
 ): unknown {
-  const parsed = parseParts(type, value, stored, edit);
+  const parsed = parseParts(type, value, stored, edit, findKept);
   if (parsed === undefined || type.rules.length === 0) return parsed;
   // A rule may change its argument, or return another value.
   const copy = Array.isArray(parsed) ? parsed.slice() : { ...parsed as Fields };
@@ -57,24 +60,31 @@ export function parseEdit(
   return verdict.ok && isEqual(parsed, verdict.value) ? parsed : undefined;
 }
 
-function parseParts(type: ValueType, value: object, stored: object, edit: ValueEdit): unknown {
-  if (type.kind === "lazy") return parseEdit(type.resolve(), value, stored, edit);
+function parseParts(
+  type: ValueType,
+  value: object,
+  stored: object,
+  edit: ValueEdit,
+  findKept: FindKept,
+): unknown {
+  if (type.kind === "lazy") return parseEdit(type.resolve(), value, stored, edit, findKept);
   if (type.kind === "union") {
     const [option, rival] = type.options.filter((each) => hasKind(each, value));
-    return option && !rival ? parseEdit(option, value, stored, edit) : undefined;
+    return option && !rival ? parseEdit(option, value, stored, edit, findKept) : undefined;
   }
   if (!isArrayEdit(edit)) {
     if (type.kind !== "object") return undefined;
-    return parseObject(type, value as Fields, stored as Fields, edit);
+    return parseObject(type, value as Fields, stored as Fields, edit, findKept);
   }
   const isPlain = type.kind === "array" && value.constructor === Array;
-  return isPlain ? parseArray(type, stored as unknown[], edit) : undefined;
+  return isPlain ? parseArray(type, stored as unknown[], edit, findKept) : undefined;
 }
 
 function parseArray(
   { items, element }: ArrayShape,
   stored: readonly unknown[],
   edit: ArrayEdit,
+  findKept: FindKept,
 ): unknown {
   if (items.length > 0 || element === undefined || element === anyType) return undefined;
   const removed: unknown[] = [];
@@ -93,6 +103,7 @@ function parseArray(
     { kind: "array", items, element, rules: [], parse },
     addedBy(edit),
     removed,
+    findKept,
   );
   if (!Array.isArray(added)) return undefined;
   let next = 0;
@@ -107,6 +118,7 @@ function parseObject(
   value: Fields,
   stored: Fields,
   { edit }: ObjectEdit,
+  findKept: FindKept,
 ): unknown {
   const parsed: Fields = {};
   const parseMember = (name: string, type: ValueType): boolean => {
@@ -116,8 +128,8 @@ function parseObject(
     else if (Object.getOwnPropertyDescriptor(value, name)?.get === undefined) {
       const inner = ownValue(edit, name) as ValueEdit | undefined;
       parsed[name] = inner === undefined
-        ? parsePart(type, given, old)
-        : parseEdit(type, given as object, old as object, inner);
+        ? parsePart(type, given, old, findKept)
+        : parseEdit(type, given as object, old as object, inner, findKept);
     }
     return ownValue(parsed, name) !== undefined;
   };
@@ -140,11 +152,12 @@ function parseObject(
 }
 
 /** Parses a part that is not kept; undefined in any doubt. */
-function parsePart(type: ValueType, value: unknown, stored: unknown): unknown {
+function parsePart(type: ValueType, value: unknown, stored: unknown, findKept: FindKept): unknown {
   if (value === undefined) return undefined;
   let isDoubtful = false;
+  const onSkip: ChangeHooks["onSkip"] = (skip) => isDoubtful ||= !isFromState(skip, stored);
   const verdict = isObject(value)
-    ? parseChange(type, value, stored, (skip) => isDoubtful ||= !isFromState(skip, stored))
+    ? parseChange(type, value, stored, { findKept, onSkip })
     : completed(type, type.parse(value));
   if (!verdict.ok || isDoubtful || findLoss(value, verdict.value ?? null)) return undefined;
   return verdict.value;

@@ -9,6 +9,8 @@ import { isEqual } from "../../data/equal.ts";
 const asStored = { countsUndefined: true };
 
 export class StoredParts {
+  /** The names of unknown fields that count as stored at any path, since the handler has copied or moved them. */
+  readonly kept: ReadonlySet<string>;
   readonly #values: readonly unknown[];
   /** The values that are not taken yet, until `#byText` has them. */
   #untaken: readonly unknown[];
@@ -18,7 +20,8 @@ export class StoredParts {
   #members: Map<unknown, StoredParts> | undefined;
   #groups: Map<unknown, StoredParts> | undefined;
 
-  constructor(values: readonly unknown[]) {
+  constructor(values: readonly unknown[], kept: ReadonlySet<string>) {
+    this.kept = kept;
     this.#values = this.#untaken = values;
   }
 
@@ -63,6 +66,7 @@ export class StoredParts {
       this.#remaining.flatMap((value) =>
         Array.isArray(value) || value instanceof Set ? [...value] : []
       ),
+      this.kept,
     );
   }
 
@@ -70,14 +74,20 @@ export class StoredParts {
   member(key: unknown): StoredParts {
     this.#members ??= grouped(
       this.#remaining.flatMap(entriesOf).map(([key, value]) => [nameOf(key), value]),
+      this.kept,
     );
-    return this.#members.get(nameOf(key)) ?? new StoredParts([]);
+    return this.#members.get(nameOf(key)) ?? this.none;
   }
 
   /** The values that are not taken and belong to one group. Each call must give the same `groupOf`. */
   group(group: unknown, groupOf: (value: unknown) => unknown): StoredParts {
-    this.#groups ??= grouped(this.#remaining.map((value) => [groupOf(value), value]));
-    return this.#groups.get(group) ?? new StoredParts([]);
+    this.#groups ??= grouped(this.#remaining.map((value) => [groupOf(value), value]), this.kept);
+    return this.#groups.get(group) ?? this.none;
+  }
+
+  /** The parts at a path where nothing is stored. */
+  get none(): StoredParts {
+    return new StoredParts([], this.kept);
   }
 
   get #remaining(): readonly unknown[] {
@@ -96,10 +106,13 @@ const nameOf = (key: unknown): unknown => typeof key === "object" ? `\0${textOf(
 
 type Entry = readonly [key: unknown, value: unknown];
 
-function grouped(entries: readonly Entry[]): Map<unknown, StoredParts> {
+function grouped(entries: readonly Entry[], kept: ReadonlySet<string>): Map<unknown, StoredParts> {
   const groups = Map.groupBy(entries, ([key]) => key);
   return new Map(
-    Array.from(groups, ([key, group]) => [key, new StoredParts(group.map(([, value]) => value))]),
+    Array.from(
+      groups,
+      ([key, group]) => [key, new StoredParts(group.map(([, value]) => value), kept)],
+    ),
   );
 }
 

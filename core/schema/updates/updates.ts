@@ -18,7 +18,13 @@ import {
   isFields,
   setProperty,
 } from "../../data/data.ts";
-import type { AgentDefinition, FieldGuard, Updater, Updates } from "../../contract/definition.ts";
+import type {
+  AgentDefinition,
+  FieldGuard,
+  Provenance,
+  Updater,
+  Updates,
+} from "../../contract/definition.ts";
 import { needsStep } from "../../contract/needs_step.ts";
 import { type Drafts, findEdit, type ValueEdit } from "../../data/edit.ts";
 import { isObject, ownValue } from "../../data/record.ts";
@@ -224,7 +230,13 @@ class StateUpdates implements Updates {
     return this.#implied.has(state) || this.#nested.recordedIn(state) !== undefined;
   }
 
-  recordOf(durable: unknown, update: unknown, updater?: Updater, guard?: FieldGuard): UpdateRecord {
+  recordOf(
+    durable: unknown,
+    update: unknown,
+    updater?: Updater,
+    guard?: FieldGuard,
+    received?: Provenance,
+  ): UpdateRecord {
     const state = durable as Fields;
     const { version } = this.#own;
     const fields: Fields = {};
@@ -236,7 +248,7 @@ class StateUpdates implements Updates {
       fields[name] = state[name];
     }
     try {
-      const changes = this.#schema.changesOf(state, update, updater, guard);
+      const changes = this.#schema.changesOf(state, update, updater, guard, received);
       let edits: Record<string, ValueEdit> | undefined;
       if (guard !== undefined) {
         for (const name in changes) {

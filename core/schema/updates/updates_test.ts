@@ -55,12 +55,12 @@ for (const [library, schema] of Object.entries(schemas)) {
     assertEquals(records, [[{ "ovid.update": { a: 0, b: 2 } }], [{ "ovid.update": { a: 5 } }]]);
   });
 
-  Deno.test(`ctx.update() takes undefined only for a field without a default: ${library}`, () => {
-    const { state } = updated(schema, { a: 1, note: "x" }, { note: undefined });
-    assertEquals(state, { a: 1, b: 0 });
-    for (const a of [0, 1]) {
-      const reset = () => updated(schema, { a }, { a: undefined });
-      assertThrows(reset, Error, "durable.a is undefined, but has a default. Write the default");
+  Deno.test(`ctx.update() refuses undefined, whatever the field holds: ${library}`, () => {
+    for (const before of [{}, { a: 1, note: "x" }]) {
+      for (const name of ["a", "note", "unknown"]) {
+        const advice = `Omit the field to keep its value, or call ctx.clear("${name}")`;
+        assertThrows(() => updated(schema, before, { [name]: undefined }), Error, advice);
+      }
     }
   });
 

@@ -40,7 +40,7 @@ Deno.test("ctx.update() takes some fields of the state, also by ContextOf", () =
   const durable = z.object({ tags: z.array(z.string()).default([]), note: z.string().optional() });
   const parts = { ...base, durable } as const;
   function tag(state: StateOf<typeof parts>, ctx: ContextOf<typeof parts>): void {
-    ctx.update({ tags: state.durable.tags, note: undefined });
+    ctx.update({ tags: state.durable.tags });
     // @ts-expect-error: There is no such field.
     assertThrows(() => ctx.update({ tag: "a" }));
     // @ts-expect-error: It has no record.
@@ -96,4 +96,44 @@ Deno.test("ctx.update() takes some fields of the state, also by ContextOf", () =
     }),
   ];
   for (const agent of agents) rig(agent, { peers: ["ann"] }).deliver("ann", { type: "go" });
+});
+
+Deno.test("undefined in ctx.update() does not compile, and ctx.clear() takes the fields", () => {
+  const line = z.object({ state: z.enum(["open", "done"]), note: z.string().optional() });
+  const durable = z.object({
+    title: z.string().optional(),
+    owner: z.string().nullable().default(null),
+    lines: z.array(line).default([]),
+    byId: z.map(z.string(), line).default(new Map()),
+    any: z.unknown().optional(),
+  });
+  const protocol = { go: z.object({ title: z.string().optional() }) };
+  const agent = defineAgent({
+    type: "typed",
+    protocol,
+    durable,
+    on: {
+      go({ durable }, { title }, ctx) {
+        ctx.update({});
+        ctx.update({ ...durable, owner: null, any: 1 as unknown });
+        ctx.update({ ...title !== undefined && { title } });
+        ctx.update(title === undefined ? { owner: "ann" } : { title });
+        ctx.update({ lines: [{ state: "open", note: undefined }], byId: new Map() });
+        ctx.update({ lines: durable.lines.map((each) => ({ ...each, state: "done" })) });
+        ctx.update({ byId: new Map([...durable.byId, ["a", { state: "open" }]]) });
+        ctx.clear("title", "owner");
+        // @ts-expect-error: It may be undefined.
+        assertThrows(() => ctx.update({ title }), TypeError, 'ctx.clear("title")');
+        // @ts-expect-error: A spread does not hide that.
+        assertThrows(() => ctx.update({ ...durable, title: undefined }));
+        // @ts-expect-error: A line has no such field.
+        assertThrows(() => ctx.update({ lines: [{ state: "open", nte: "" }] }));
+        // @ts-expect-error: There is no such field.
+        assertThrows(() => ctx.clear("titel"), TypeError, 'durable has no field "titel"');
+        // @ts-expect-error: It needs a name.
+        assertThrows(() => ctx.clear(), TypeError, "without its name");
+      },
+    },
+  });
+  rig(agent, { peers: ["ann"] }).deliver("ann", { type: "go" });
 });

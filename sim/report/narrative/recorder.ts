@@ -238,7 +238,8 @@ export class Recorder {
     }
     const { entity } = step;
     if (entity === undefined) return;
-    if (["delete", "update", "append"].includes(method)) running.isDeleted = method === "delete";
+    const isRecord = ["append", "update", "clear"].includes(method);
+    if (isRecord || method === "delete") running.isDeleted = method === "delete";
     const timer = (key: unknown) =>
       `${method.endsWith("Alarm") ? "alarm" : "timer"} ${timerName(first, key)}`;
     const timerId = (key: unknown) => `${nameOf(entity)} ${timer(key)}`;
@@ -248,10 +249,11 @@ export class Recorder {
     if (run !== undefined && tellWorkflowCall(step, call, run)) return;
     const effect = method === "update" && seen !== undefined
       ? `update ${describeUpdate(first, seen.durable, fieldsOf(seen.state).durable)}`
+      : method === "clear"
+      ? `clear ${call.args.join(", ")}`
       : describeEffect(call, ctx);
     if (effect !== undefined) step.effects.push(effect);
     // A record alone does not count as a change, since it may leave the state as it is.
-    const isRecord = method === "append" || method === "update";
     step.changes ||= effect !== undefined && !isRecord;
     step.hasRecords ||= isRecord || method === "delete";
     switch (method) {

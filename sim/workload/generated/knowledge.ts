@@ -258,7 +258,7 @@ function isOverwritten(before: View, after: View, message: AnyMessage | undefine
 
 function isRecord({ method, text }: TapedCall, isOfWorkflow: boolean): boolean {
   if (method === "append") return !(isOfWorkflow && requestLogRecord.test(text));
-  return method === "update" || method === "delete";
+  return method === "update" || method === "clear" || method === "delete";
 }
 
 interface Reading {

@@ -13,7 +13,8 @@ interface Code {
 const first: Code = {
   parts: "durable: z.object({ n: int(0), zero: int(0), seen: z.set(z.int()).optional() })",
   total: "d.n + d.zero",
-  add: "ctx.update({ n: d.n + amount, seen: amount % 2 ? new Set([amount]) : undefined })",
+  add:
+    "ctx.update({ n: d.n + amount }); amount % 2 ? ctx.update({ seen: new Set([amount]) }) : ctx.clear(`seen`)",
 };
 const assigning: Code = {
   ...first,

@@ -27,6 +27,7 @@ const slips: readonly Slip[] = [
   [service, 'type: "total"', 'type: "totl"', `Did you mean '"total"'`, 100],
   [service, '"reserve", item', '"reserve"', "Property 'item' is missing", 280],
   [service, "{ paid: result.ok }", "{ payed: result.ok }", "'payed' does not exist", 250],
+  [service, "{ paid: result.ok }", "{ paid: undefined }", "'undefined' is not assignable", 250],
   [service, 'setAlarm("expire"', 'setAlarm("expir"', "Declare this name in timers", 150],
   [service, 'setAlarm("expire"', 'setTimer("expire"', "or set strict: false", 500],
   [service, 'asks: { reserve: "reserved" },', "", "parameter of type 'never'", 120],

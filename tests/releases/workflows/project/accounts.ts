@@ -39,7 +39,8 @@ export default defineAgent({
       ctx.answer({ type: "ok" });
     },
     move(_, { city }, ctx) {
-      ctx.update({ address: { city }, visits: undefined });
+      ctx.update({ address: { city } });
+      ctx.clear("visits");
       ctx.answer({ type: "ok" });
     },
     close(_, __, ctx) {

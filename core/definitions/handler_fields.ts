@@ -1,0 +1,127 @@
+// The unknown fields that one call of an agent's handler has received: in its arguments, and in the durable state. A
+// handler may remove a part of the state and then pass it on, so this also knows what the step has removed.
+
+import { declarationOf } from "../contract/activity.ts";
+import type { AgentDefinition, Provenance } from "../contract/definition.ts";
+import type { Fields } from "../data/data.ts";
+import { fieldsOf, isObject } from "../data/record.ts";
+import { sourceOf } from "../data/view_source.ts";
+import { findDropped, nameOfDropped } from "../schema/fields/dropped.ts";
+import { fieldNamesIn } from "../schema/fields/field_names.ts";
+import { ReceivedFields, type ReceivedValue } from "../schema/fields/received.ts";
+import { isLarge } from "../schema/schema.ts";
+import { declaredQuestions } from "./calls.ts";
+
+/** What the calls of one definition's handlers share. */
+export interface HandlerCode {
+  readonly definition: AgentDefinition;
+  /** The unknown names that each loaded state has been found to have, so that not every step searches it. */
+  readonly storedNames: WeakMap<object, Set<string>>;
+}
+
+export class HandlerFields implements Provenance {
+  /** The state that the handler was given. */
+  readonly state: unknown;
+  readonly #code: HandlerCode;
+  readonly #handler: string;
+  readonly #args: readonly unknown[];
+  #ofArguments: ReceivedFields | undefined;
+  /** The objects that the step's updates have replaced, by their fields. */
+  #replaced: Fields | undefined;
+  #deleted: unknown;
+  /** The names that were found in the state. They stay known when the simulator repeats the call. */
+  #found: Set<string> | undefined;
+
+  /** @param handler As in the definition: `on.add`. */
+  constructor(code: HandlerCode, handler: string, args: readonly unknown[]) {
+    this.state = args[0];
+    this.#code = code;
+    this.#handler = handler;
+    this.#args = args;
+  }
+
+  beforeUpdate(durable: Fields, update: unknown): void {
+    for (const name in update as Fields) {
+      if (typeof durable[name] === "object") (this.#replaced ??= {})[name] ??= durable[name];
+    }
+  }
+
+  beforeDelete(durable: unknown): void {
+    this.#deleted ??= durable;
+  }
+
+  /** `apply` changes the state in place, so it is searched first, once for each load. Without `keyedBy` that could take too long. */
+  beforeAppend(durable: unknown): void {
+    const { definition, storedNames } = this.#code;
+    if (!isObject(durable) || storedNames.has(durable)) return;
+    const isSearched = definition.keyedBy !== undefined || !isLarge(durable);
+    storedNames.set(durable, new Set(isSearched ? this.#unknownNamesIn(durable) : []));
+  }
+
+  verdictOn(name: string, value: unknown): "keep" | "drop" | undefined {
+    this.#ofArguments ??= argumentsOf(this.#code.definition, this.#handler, this.#args)
+      .reduce((fields, each) => fields.add(() => each), new ReceivedFields());
+    const verdict = this.#ofArguments.verdictOn(name, value);
+    if (verdict === "keep" || (verdict === "drop" && name === "type")) return verdict;
+    return this.#isStored(name) ? "keep" : verdict;
+  }
+
+  #isStored(name: string): boolean {
+    if (this.#found?.has(name)) return true;
+    const durable = sourceOf(fieldsOf(this.state).durable);
+    if (!isObject(durable)) return false;
+    const names = this.#code.storedNames.get(durable);
+    const has = (state: unknown) =>
+      this.#code.storedNames.get(state as object)?.has(name) ||
+      this.#unknownNamesIn(state).some((each) => each === name);
+    if (![durable, this.#replaced, this.#deleted].some(has)) return false;
+    // `beforeAppend` takes any entry as complete.
+    if (names !== undefined || this.#code.definition.derived?.updates?.hasRecord === false) {
+      this.#code.storedNames.set(durable, (names ?? new Set<string>()).add(name));
+    }
+    (this.#found ??= new Set()).add(name);
+    return true;
+  }
+
+  /** If `durable` is a function, no schema names any field of the state. */
+  #unknownNamesIn(state: unknown): IteratorObject<string> {
+    const schema = this.#code.definition.derived?.schema;
+    if (schema === undefined) return fieldNamesIn(state);
+    return findDropped(schema, state).values().filter(({ fate }) => fate !== "default")
+      .map(nameOfDropped);
+  }
+}
+
+/** The arguments of a handler, other than the state and the context. */
+function argumentsOf(
+  definition: AgentDefinition,
+  handler: string,
+  [, first, , second]: readonly unknown[],
+): ReceivedValue[] {
+  const [part, name = ""] = handler.split(/\.(.*)/s);
+  if (part === "on") {
+    return [{ schema: definition.protocol[name], value: first, isStored: false, isMessage: true }];
+  }
+  if (part === "onResult") {
+    const { input, output } = declarationOf(definition, name) ?? {};
+    return [
+      { schema: output, value: fieldsOf(first).value, isStored: false },
+      { schema: input, value: second, isStored: true },
+    ];
+  }
+  if (part !== "onAnswer" && part !== "onTimeout" && part !== "onFailure") return [];
+  const declared = declaredQuestions(definition).find((each) => each.name === name);
+  if (declared === undefined) return [];
+  const { protocol, type, answer } = declared;
+  const answers = part === "onAnswer" ? first as readonly unknown[] : [];
+  const question = part === "onAnswer" ? second : first;
+  return [
+    ...answers.map((value) => ({
+      schema: protocol[answer],
+      value,
+      isStored: false,
+      isMessage: true,
+    })),
+    { schema: protocol[type], value: question, isStored: true, isMessage: true },
+  ];
+}
