@@ -1,5 +1,8 @@
 import { assertEquals } from "@std/assert";
+import { z } from "zod";
+import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { defineAgent } from "../../definitions/define.ts";
 
 function onFullDisk(definition = accountOf()) {
   const agent = new Accounts(definition);
@@ -33,4 +36,25 @@ Deno.test("a late copy of a request that was refused for good is refused once th
   assertEquals(ask().isFinal, true);
   disk.room = "enough";
   assertEquals([ask().code, agent.notesOf("a")], ["diskFull", ["x"]]);
+});
+
+Deno.test("the dry run counts what ctx.clear removes, and lets a handler return what ctx.run has", () => {
+  const agent = new Stepper(defineAgent({
+    type: "desk",
+    protocol: { fill: z.object({}), swap: z.object({}), mail: z.object({}) },
+    requests: { fill: null, swap: null, mail: null },
+    activities: { mail: { input: z.null(), output: z.null() } },
+    durable: z.object({ long: z.string().optional(), short: z.string().optional() }),
+    on: {
+      fill: (_state, _fill, ctx) => ctx.update({ long: "a long text" }),
+      swap: (_state, _swap, ctx) => (ctx.clear("long"), ctx.update({ short: "x" })),
+      mail: (_state, _mail, ctx) => ctx.run("mail", null),
+    },
+  }));
+  agent.request("ann", 1, { type: "fill" });
+  agent.options = { room: () => "full" };
+  agent.restart();
+  assertEquals(agent.request("ann", 2, { type: "mail" })[0].code, "diskFull");
+  assertEquals(agent.request("ann", 3, { type: "swap" })[0].type, "done");
+  assertEquals(agent.durable, { short: "x" });
 });

@@ -7,6 +7,7 @@ import type { AnyMessage } from "../../contract/message.ts";
 import { withoutTags } from "../../contract/tags.ts";
 import { copyJson, type Fields } from "../../data/data.ts";
 import { fieldsOf, valueAt } from "../../data/record.ts";
+import { accepts } from "../node.ts";
 import { anything, type Schema } from "../schema.ts";
 import { describeDropped, type DroppedField, findDropped, nameOfDropped } from "./dropped.ts";
 import { bodyFor, dropFromMessage, ownFields } from "./message.ts";
@@ -43,13 +44,16 @@ export class ReceivedFields implements Provenance {
     const found = isMessage
       ? findInMessage(schema, value as AnyMessage)
       : findDropped(schema, value);
+    // A handler gets the output of a schema. If that is no valid input, a transform may have made its fields.
+    const isInput = found.length > 0 && !isStored &&
+      accepts(schema, isMessage ? bodyFor(schema, value) : value);
     for (const field of found) {
       if (field.fate === "default") continue;
       const name = nameOfDropped(field);
       // Ovid may have added the number of a question.
       const isNumber = isMessage && field.path.length === 1 && name === "id";
       if (isStored && !isNumber) names.set(name, "keep");
-      else names.getOrInsert(name, "drop");
+      else if (isNumber || isInput) names.getOrInsert(name, "drop");
     }
     if (!isMessage) return;
     for (const tag of ownFields) {

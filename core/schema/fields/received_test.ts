@@ -115,6 +115,25 @@ Deno.test("a handler may pass on its message, whose type is dropped", () => {
   assertThrows(own, TypeError, "would drop durable.last.type");
 });
 
+Deno.test("an unknown field of a message is dropped, but not one that its transform makes", () => {
+  const renamed = z.object({ n: z.int() }).transform(({ n }) => ({ units: n, discount: 5 }));
+  const storing = (schema, given) => {
+    const agent = rig(
+      defineAgent({
+        type: "subject",
+        protocol: { go: z.object({ line: schema }) },
+        durable: z.object({ line: line.optional() }),
+        on: { go: (_state, { line }, ctx) => ctx.update({ line }) },
+      }),
+      { peers: ["web"] },
+    );
+    agent.deliver("web", { type: "go", line: given });
+    return agent.state.durable;
+  };
+  assertEquals(storing(line, stored), { line: { units: 1 } });
+  assertThrows(() => storing(renamed, { n: 1 }), TypeError, "would drop durable.line.discount");
+});
+
 Deno.test("a field that the state's schema names fails in an input that lacks it", () => {
   const { act } = subjectOf({ durable: z.object({ line: newerLine.optional() }) });
   act((ctx) => ctx.update({ line: stored }));
