@@ -19,77 +19,72 @@ export interface HandlerCode {
   readonly storedNames: WeakMap<object, Set<string>>;
 }
 
-export class HandlerFields implements Provenance {
-  /** The state that the handler was given. */
-  readonly state: unknown;
-  readonly #code: HandlerCode;
-  readonly #handler: string;
-  readonly #args: readonly unknown[];
-  #ofArguments: ReceivedFields | undefined;
+/** It is a plain object, since each call of a handler makes one, and hardly any needs it. */
+export interface HandlerFields extends Provenance {
+  readonly code: HandlerCode;
+  /** As in the definition: `on.add`. */
+  readonly handler: string;
+  /** The state comes first. */
+  readonly args: readonly unknown[];
+  ofArguments?: ReceivedFields;
   /** The objects that the step's updates have replaced, by their fields. */
-  #replaced: Fields | undefined;
-  #deleted: unknown;
+  replaced?: Fields;
+  /** The state that the step has deleted. */
+  deleted?: unknown;
   /** The names that were found in the state. They stay known when the simulator repeats the call. */
-  #found: Set<string> | undefined;
+  found?: Set<string>;
+}
 
-  /** @param handler As in the definition: `on.add`. */
-  constructor(code: HandlerCode, handler: string, args: readonly unknown[]) {
-    this.state = args[0];
-    this.#code = code;
-    this.#handler = handler;
-    this.#args = args;
+export function beforeUpdate(fields: HandlerFields, durable: Fields, update: unknown): void {
+  for (const name in update as Fields) {
+    if (typeof durable[name] === "object") (fields.replaced ??= {})[name] ??= durable[name];
   }
+}
 
-  beforeUpdate(durable: Fields, update: unknown): void {
-    for (const name in update as Fields) {
-      if (typeof durable[name] === "object") (this.#replaced ??= {})[name] ??= durable[name];
-    }
-  }
+/** `apply` changes the state in place, so it is searched first, once for each load. Without `keyedBy` that could take too long. */
+export function beforeAppend({ code }: HandlerFields, durable: unknown): void {
+  const { definition, storedNames } = code;
+  if (!isObject(durable) || storedNames.has(durable)) return;
+  const isSearched = definition.keyedBy !== undefined || !isLarge(durable);
+  storedNames.set(durable, new Set(isSearched ? unknownNamesIn(definition, durable) : []));
+}
 
-  beforeDelete(durable: unknown): void {
-    this.#deleted ??= durable;
-  }
+/** Implements `Provenance.verdictOn`. */
+export function verdictOn(
+  this: HandlerFields,
+  name: string,
+  value: unknown,
+): "keep" | "drop" | undefined {
+  this.ofArguments ??= argumentsOf(this.code.definition, this.handler, this.args)
+    .reduce((fields, each) => fields.add(() => each), new ReceivedFields());
+  const verdict = this.ofArguments.verdictOn(name, value);
+  if (verdict === "keep" || (verdict === "drop" && name === "type")) return verdict;
+  return isStored(this, name) ? "keep" : verdict;
+}
 
-  /** `apply` changes the state in place, so it is searched first, once for each load. Without `keyedBy` that could take too long. */
-  beforeAppend(durable: unknown): void {
-    const { definition, storedNames } = this.#code;
-    if (!isObject(durable) || storedNames.has(durable)) return;
-    const isSearched = definition.keyedBy !== undefined || !isLarge(durable);
-    storedNames.set(durable, new Set(isSearched ? this.#unknownNamesIn(durable) : []));
+function isStored(fields: HandlerFields, name: string): boolean {
+  const { code: { definition, storedNames }, args: [state], replaced, deleted, found } = fields;
+  if (found?.has(name)) return true;
+  const durable = sourceOf(fieldsOf(state).durable);
+  if (!isObject(durable)) return false;
+  const hasName = (each: unknown) =>
+    storedNames.get(each as object)?.has(name) ||
+    unknownNamesIn(definition, each).some((unknown) => unknown === name);
+  if (![durable, replaced, deleted].some(hasName)) return false;
+  const names = storedNames.get(durable);
+  // `beforeAppend` would take a new entry as complete.
+  if (names !== undefined || definition.derived?.updates?.hasRecord === false) {
+    storedNames.set(durable, (names ?? new Set<string>()).add(name));
   }
+  (fields.found ??= new Set()).add(name);
+  return true;
+}
 
-  verdictOn(name: string, value: unknown): "keep" | "drop" | undefined {
-    this.#ofArguments ??= argumentsOf(this.#code.definition, this.#handler, this.#args)
-      .reduce((fields, each) => fields.add(() => each), new ReceivedFields());
-    const verdict = this.#ofArguments.verdictOn(name, value);
-    if (verdict === "keep" || (verdict === "drop" && name === "type")) return verdict;
-    return this.#isStored(name) ? "keep" : verdict;
-  }
-
-  #isStored(name: string): boolean {
-    if (this.#found?.has(name)) return true;
-    const durable = sourceOf(fieldsOf(this.state).durable);
-    if (!isObject(durable)) return false;
-    const names = this.#code.storedNames.get(durable);
-    const has = (state: unknown) =>
-      this.#code.storedNames.get(state as object)?.has(name) ||
-      this.#unknownNamesIn(state).some((each) => each === name);
-    if (![durable, this.#replaced, this.#deleted].some(has)) return false;
-    // `beforeAppend` takes any entry as complete.
-    if (names !== undefined || this.#code.definition.derived?.updates?.hasRecord === false) {
-      this.#code.storedNames.set(durable, (names ?? new Set<string>()).add(name));
-    }
-    (this.#found ??= new Set()).add(name);
-    return true;
-  }
-
-  /** If `durable` is a function, no schema names any field of the state. */
-  #unknownNamesIn(state: unknown): IteratorObject<string> {
-    const schema = this.#code.definition.derived?.schema;
-    if (schema === undefined) return fieldNamesIn(state);
-    return findDropped(schema, state).values().filter(({ fate }) => fate !== "default")
-      .map(nameOfDropped);
-  }
+/** If `durable` is a function, no schema names any field of the state. */
+function unknownNamesIn({ derived }: AgentDefinition, state: unknown): IteratorObject<string> {
+  if (derived?.schema === undefined) return fieldNamesIn(state);
+  return findDropped(derived.schema, state).values().filter(({ fate }) => fate !== "default")
+    .map(nameOfDropped);
 }
 
 /** The arguments of a handler, other than the state and the context. */

@@ -38,7 +38,7 @@ export function parseChange(
   stored: unknown,
   hooks?: ChangeHooks,
 ): Verdict {
-  const plain = parseWhole(type, value);
+  const plain = typeof value === "object" ? parseWhole(type, value) : type.parse(value);
   if (plain.ok && isEqual(value, plain.value)) return plain;
   if (typeof value !== "object" && typeof stored !== "object") return completed(type, plain);
   const parts = new StoredParts([stored], hooks?.findKept() ?? new Set());
