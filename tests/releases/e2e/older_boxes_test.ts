@@ -68,14 +68,13 @@ Deno.test(`boxes and commands refuse a box of ${release}, until the grid is upgr
 
   await boxes.stop(middle, "SIGTERM");
   const upgraded = boxes.startBox(middle);
-  await eventually("a refusal of each older box", () => refusalsIn(upgraded).length === 2);
+  // Only the older box that dials says its hello.
+  await eventually("a refusal", () => refusalsIn(upgraded).length > 0);
   await upgraded.up();
   const status = boxes.run("status", grid);
   assertEquals((await status.end()).code, 1);
-  for (const box of [low, high]) {
-    assertStringIncludes(status.stdout, `${middle} refuses all messages of ${box}`);
-  }
-  assertEquals(refusalsIn(upgraded).length, 2);
+  assertStringIncludes(status.stdout, `${middle} refuses all messages of ${high}`);
+  assertEquals(refusalsIn(upgraded).length, 1);
 
   await boxes.stopAll("SIGTERM");
   boxes.startBoxes();
