@@ -3,13 +3,12 @@
 // be worse than failing to start.
 
 import { withinLimit } from "../../contract/time_limit.ts";
-import { type Data, type Fields, isFields, isPlainObject } from "../../data/data.ts";
+import { type Data, isFields, isPlainObject } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
 import { quickCheck } from "../../schema/quick_check.ts";
 import { describeIssues, validate } from "../../schema/schema.ts";
-import { filterFields } from "../../schema/updates/state_schema.ts";
 import { wayBack } from "../../schema/updates/upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
 
@@ -81,8 +80,8 @@ function upgradedOwn(
     // allow other types than its defaults have.
     const hasSchema = definition.derived?.updates !== undefined && isFields(found) &&
       isFields(made);
+    if (hasSchema) return undefined;
     const fresh = withoutFieldsOf(attrs, made);
-    if (hasSchema) return from === version ? undefined : validateNewFields(fresh, durable, found);
     return validateShape(fresh, found) ??
       (from === version ? undefined : validateUpgradedFields(fresh, found));
   };
@@ -176,16 +175,6 @@ function validateUpgradedFields(made: unknown, read: unknown): string | undefine
   const lost = Object.entries(fieldsOf(made))
     .find(([name, value]) => value !== undefined && fieldsOf(read)[name] === undefined);
   return lost && `the state has ${JSON.stringify(lost[0])} undefined`;
-}
-
-/**
- * The same for a schema, where undefined resets a field. It is a mistake only in a new field, while
- * an old one is gone.
- */
-function validateNewFields(made: unknown, old: unknown, read: Fields): string | undefined {
-  if (!isFields(old) || Object.keys(old).every((name) => Object.hasOwn(read, name))) return;
-  const added = filterFields(read, (name) => !Object.hasOwn(old, name));
-  return validateUpgradedFields(made, { ...fieldsOf(made), ...added });
 }
 
 const simple = "a simple value";

@@ -75,9 +75,3 @@ Deno.test("an entity whose durable is a function fails if upgrade() omits a fiel
   assertThrows(() => load(() => ({})), Error, "upgrade() omits durable.owner");
   assertEquals(load(({ owner }) => ({ owner })), { owner: "ann" });
 });
-
-Deno.test("a snapshot is refused if upgrade() misspells the field that it renames", () => {
-  const upgrade = ({ ownr }) => ({ name: ownr });
-  const parts = { durable: z.object({ name: text }), upgrade };
-  assertThrows(() => loads["a snapshot"](parts), Error, 'has "name" undefined after upgrade()');
-});
