@@ -7,7 +7,6 @@ import type { Fields } from "../data/data.ts";
 import { fieldsOf, isObject } from "../data/record.ts";
 import { sourceOf } from "../data/view_source.ts";
 import { findDropped, nameOfDropped } from "../schema/fields/dropped.ts";
-import { fieldNamesIn } from "../schema/fields/field_names.ts";
 import { ReceivedFields, type ReceivedValue } from "../schema/fields/received.ts";
 import { isLarge } from "../schema/schema.ts";
 import { declaredQuestions } from "./calls.ts";
@@ -69,7 +68,7 @@ function isStored(fields: HandlerFields, name: string): boolean {
   if (!isObject(durable)) return false;
   const hasName = (each: unknown) =>
     storedNames.get(each as object)?.has(name) ||
-    unknownNamesIn(definition, each).some((unknown) => unknown === name);
+    unknownNamesIn(definition, each).includes(name);
   if (![durable, replaced, deleted].some(hasName)) return false;
   const names = storedNames.get(durable);
   // `beforeAppend` would take a new entry as complete.
@@ -80,10 +79,10 @@ function isStored(fields: HandlerFields, name: string): boolean {
   return true;
 }
 
-/** If `durable` is a function, no schema names any field of the state. */
-function unknownNamesIn({ derived }: AgentDefinition, state: unknown): IteratorObject<string> {
-  if (derived?.schema === undefined) return fieldNamesIn(state);
-  return findDropped(derived.schema, state).values().filter(({ fate }) => fate !== "default")
+/** If `durable` is a function, no field of the state is unknown, so each that a handler passes on must be named. */
+function unknownNamesIn({ derived }: AgentDefinition, state: unknown): string[] {
+  if (derived?.schema === undefined) return [];
+  return findDropped(derived.schema, state).filter(({ fate }) => fate !== "default")
     .map(nameOfDropped);
 }
 

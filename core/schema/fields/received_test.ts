@@ -151,8 +151,10 @@ Deno.test("a stored field passes after its step has removed it, by a record or a
       const { act, agent, deploy } = subjectOf({ durable: durableOf(newerLine), record, apply });
       act((ctx) => ctx.append(stored));
       deploy({ durable: durableOf(line) });
-      act((ctx, { lines: [first] }) => (remove(ctx), ctx.run("ship", first)));
-      assertEquals(agent.activities[0].input, stored);
+      const ship = () => act((ctx, { lines: [first] }) => (remove(ctx), ctx.run("ship", first)));
+      // Without a schema, any field of the state might leave with the input unseen.
+      if (isFunction) assertThrows(ship, TypeError, "the schema would drop input.discount");
+      else assertEquals((ship(), agent.activities[0].input), stored);
     }
   }
 });
