@@ -114,7 +114,7 @@ for (const where of ["one box", "a group"]) {
     assertEquals(times(await boxes.refusedRestore(byOwner, backup), rekeyed), 1);
     await boxes.restore(byId, backup);
     assertStringIncludes(await boxes.refusalOf(byOwner, ...start), rekeyed);
-    await boxes.deploy(walletOf('keyedBy: "owner", version: 2,'));
+    await boxes.deploy(walletOf('keyedBy: "owner", version: 2, upgrade: (old) => old,'));
   });
 }
 
@@ -139,15 +139,15 @@ for (const [where, place] of Object.entries(places)) {
       await boxes.deploy(walletOf(`${kind} version: 2,`), "--new");
       const before = await boxes.backUp("before");
       const refusal =
-        'data of "wallets" have version 2, and its code has version 3 and no upgrade()';
+        'data of "wallets" have version 2, and its code has version 3 and no step to version 3';
       assertEquals(times(await boxes.refusedRestore(upgraded, before), refusal), 1);
       await boxes.restore(upgraded, before, "--accept-version", "wallets:2");
-      assert(!(await boxes.restore(upgrading, before)).includes("upgrade()"));
+      assert(!(await boxes.restore(upgrading, before)).includes("no step"));
       await boxes.deploy(upgrading);
       const ends = () => times(boxes.log, "has upgraded all");
       await eventually("the upgrade ends", () => ends() >= (where === "shards" ? 2 : 1));
       const after = await boxes.backUp("after");
-      assert(!(await boxes.restore(upgraded, after)).includes("upgrade()"));
+      assert(!(await boxes.restore(upgraded, after)).includes("no step"));
     });
   }
 }

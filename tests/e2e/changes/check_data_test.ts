@@ -8,7 +8,14 @@ Deno.test("ovid check --data says which agents can read a copy of their data", a
   using workspace = new Workspace().copy("examples", "own_agent");
   const grid = workspace.file("grid.json");
   const cwd = workspace.path;
-  await ovid(["box", grid], { stdin: "tea\ncoffee\n", cwd });
+  const { box: address } = JSON.parse(await Deno.readTextFile(grid)).agents.tally;
+  // A graceful stop would replace the records by a snapshot.
+  {
+    await using box = new Running(["box", grid, address], { cwd });
+    await box.up();
+    await box.type("tea\ncoffee\n");
+    await box.until("both words are counted", () => box.stdout.includes("coffee: 1"));
+  }
   const data = join(cwd, ".ovid", "grid");
   const check = () => ovid(["check", grid, "--data", data], { cwd });
   // Windows and many archive tools do not accept colons.

@@ -84,7 +84,10 @@ Deno.test("ovid sim --from refuses what a box would", async () => {
     return stdout;
   };
   assertStringIncludes(await rehearse(10, "omitting.json", "--jobs", "1"), "would harm the data");
-  assertStringIncludes(await rehearse(10, "forgetting.json", "--jobs", "2"), "returns this field");
+  assertStringIncludes(
+    await rehearse(10, "forgetting.json", "--jobs", "2"),
+    "which the schema lacks",
+  );
   assertStringIncludes(await rehearse(10, "renamed.json", "--jobs", "1"), 'lacks "euros"');
   await rehearse(0, "right.json", "--jobs", "1");
 });

@@ -23,7 +23,8 @@ const assigning: Code = {
   add: "ctx.append({ n: d.n + amount })",
 };
 const grown: Code = {
-  parts: "durable: z.object({ n: int(-7), zero: int(7), one: int(1) })",
+  parts:
+    "durable: z.object({ n: int(-7), zero: int(7), one: int(1), seen: z.set(z.int()).optional() })",
   total: "(d.n + d.zero) * d.one",
   add: "ctx.update({ n: d.n + amount })",
 };

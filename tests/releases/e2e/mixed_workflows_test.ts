@@ -4,6 +4,8 @@
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../../client/mod.ts";
 import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
+import { readArchive, writeFiles } from "../data_archive.ts";
+import { projectOf } from "../edits.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 import { runsOf } from "../workflows/stored_runs.ts";
@@ -41,7 +43,14 @@ Deno.test({
       },
     );
     const { boxes } = grid;
-    await grid.start(boxes, "old");
+    // Each release guards its undos in its own way, so a box gets the code that its build has run.
+    const { "runs.ts": released } = projectOf(readArchive(`${latestRelease}_workflows_one_backup`));
+    const start = (some: readonly string[], build: "old" | "new") => {
+      if (build === "old") writeFiles(grid.project.path, { "runs.ts": released });
+      else grid.writeProject("workflows/project");
+      return grid.start(some, build);
+    };
+    await start(boxes, "old");
     await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 60_000 });
 
     for (const [round, [index, build]] of restarts.entries()) {
@@ -57,7 +66,7 @@ Deno.test({
         }
         assertEquals((await client.ask({ type: "result", key })).output, end, `run "${key}"`);
       }
-      await grid.start([box], build);
+      await start([box], build);
     }
   },
 });

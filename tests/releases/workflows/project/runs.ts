@@ -70,7 +70,8 @@ function* outcomeOf(flow: Flow, task: Task<unknown>): Task<string> {
   try {
     return String(yield* task);
   } catch (error) {
-    return String(flow.expect(error));
+    flow.expect(error);
+    return String(error);
   }
 }
 
