@@ -14,7 +14,7 @@ export type GridErrorCode =
   | "grid.invalid"
   /** An argument or option has a value that cannot be used. */
   | "option.invalid"
-  /** Replicas would wait forever: this is their first start. */
+  /** No box of the grid has data, and it is not said to be new. */
   | "start.needs_new"
   /** A box lacks something outside its grid, such as a database or a variable. A later start may succeed. */
   | "start.failed"

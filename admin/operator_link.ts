@@ -4,7 +4,7 @@
 import { ClientLink, type ClientLinkOptions, type DownKind } from "../client/link.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type AgentId, agentId } from "../core/id.ts";
-import type { Hello } from "../transport/mesh/early_listener.ts";
+import type { Hello } from "../transport/wire.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
 
 /** How often in a row a box is dialled again after it has closed the connection for a late hello. */

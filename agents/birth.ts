@@ -15,7 +15,7 @@ export type EmptyDisk = {
 };
 
 /** What a box that runs a grid answers. */
-export type RunningGrid = {
+export type RunningAnswer = {
   readonly gridId: string;
   /** Whether it can tell the box that asks what that has lost, or that the grid lacks it. */
   readonly knowsAsker: boolean;
@@ -30,14 +30,14 @@ export interface EmptyBox {
   /** Whether somebody has said that the grid is new. */
   readonly isNew: boolean;
   /** The latest answer of each other box that has given one. An old answer does no harm. */
-  readonly answers: ReadonlyMap<string, EmptyDisk | RunningGrid>;
+  readonly answers: ReadonlyMap<string, EmptyDisk | RunningAnswer>;
 }
 
 /** Why an empty box waits. */
 export type BirthWait =
   /** These boxes have not answered, or have not stored the roster yet. */
   | { readonly type: "awaitBoxes"; readonly boxes: readonly string[] }
-  /** All boxes are empty, and nobody has said that the grid is new. */
+  /** All boxes are empty, and the grid is not said to be new. */
   | { readonly type: "awaitInit" }
   /** These boxes have stored another roster. */
   | { readonly type: "conflict"; readonly boxes: readonly string[] };

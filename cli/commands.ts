@@ -79,6 +79,7 @@ const groups: Readonly<Record<string, Group>> = {
       "Write certificates for the boxes and clients of a grid",
       () => import("./operate/keys.ts"),
     ],
+    init: ["Let the empty boxes of a new grid begin", () => import("./operate/init.ts")],
     release: ["Let the activities of a restored grid run", () => import("./operate/release.ts")],
     points: [
       "List the times to which a continuous backup can restore",

@@ -1,7 +1,6 @@
 // Finds the data that a grid has lost since the last point, because a box has started on an empty disk. A point without
 // them would be the one that a restore takes, and the points that have them would expire.
 
-import { isMajority } from "../../core/grid/majority.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Description } from "../../box/operator/backup/protocol.ts";
@@ -57,10 +56,8 @@ function presumedDisksOf({ layout }: BackupSurvey, { files }: Point): BackedUpDi
   return layout.filter(({ box }) => files.some((file) => file.box === box));
 }
 
-/** An emptied replica gets its data back from a majority, unless that majority has founded the group anew. */
+/** An emptied replica gets its data back, as long as its group has members. */
 function isLost({ replicas, members }: FoundGroup, starts: readonly EmptyStart[]): boolean {
-  const emptied = replicas.filter((id) => starts.some(({ agents }) => agents.includes(id)));
-  if (members === undefined) return emptied.length > 0;
-  const founders = emptied.filter((id) => starts.some(({ founders }) => founders.includes(id)));
-  return isMajority(founders.length, members.length);
+  return members === undefined &&
+    replicas.some((id) => starts.some(({ agents }) => agents.includes(id)));
 }

@@ -1,6 +1,6 @@
 // Decides when a running box asks others for their grid, where no link can tell it. The others keep a link to a removed box
 // only until their next change, and all boxes that this one knows may have left. And a missing box may come back with an
-// empty disk and a file that lacks this one: it must hear from this box before it serves (first_contact.ts).
+// empty disk and a file that lacks this one: it waits until it hears from this box (../start/empty_box.ts).
 
 import type { BoxId } from "../../core/id.ts";
 import { type ClockTimer, systemClock } from "../../transport/clock.ts";
@@ -9,7 +9,7 @@ import { type ClockTimer, systemClock } from "../../transport/clock.ts";
 const askMs = { least: 2000, most: 60_000 } as const;
 
 /** How often it dials a box of its grid that is down. In a grid of more than {@linkcode pollersMax}, less often. */
-export const pollMs = 150;
+const pollMs = 150;
 const pollersMax = 16;
 
 /** How many boxes are asked at a time. */

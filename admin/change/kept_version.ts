@@ -20,7 +20,7 @@ import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { dataFolder } from "../folders.ts";
 import type { LoadedGrid } from "../load.ts";
-import { type Testimony, versionIn } from "./testimony.ts";
+import { type BoxAnswer, versionIn } from "./box_answer.ts";
 
 /** A version that runs in place of a file. */
 export interface Kept {
@@ -36,7 +36,7 @@ export interface KeptOptions {
   /** What they have run since, if an edit by hand has followed the last change. */
   readonly edited?: GridVersion | undefined;
   /** Only of boxes of the same grid. */
-  readonly heard: readonly Testimony[];
+  readonly heard: readonly BoxAnswer[];
   /** The box that is about to start, and the agents that have data on its disk. */
   readonly own?: { readonly box: BoxId; readonly agents: ReadonlySet<AgentId> } | undefined;
   /** The agents that had data on each box when it last told of that. */
@@ -52,7 +52,7 @@ export function gridOfVersion(file: LoadedGrid, { text }: GridVersion): Grid | u
 }
 
 /** Adds what running boxes have just said of their own disks. */
-export function withTold(reported: Holdings, heard: readonly Testimony[]): Holdings {
+export function withTold(reported: Holdings, heard: readonly BoxAnswer[]): Holdings {
   const told = heard.flatMap(({ box, grid }) =>
     grid === undefined ? [] : [[box, new Set(grid.stored)] as const]
   );
@@ -71,19 +71,19 @@ export async function findKeptVersion(
   for (const [fingerprint, version] of versions) {
     const running = gridOfVersion(file, version);
     if (running === undefined) continue;
-    const witnesses = heard.filter(({ grid }) => grid?.fingerprint === fingerprint);
+    const runningIt = heard.filter(({ grid }) => grid?.fingerprint === fingerprint);
     const displaced = [
-      ...await displacedIn(file, running, witnesses, options),
-      ...witnesses.flatMap((each) => leftAt(each, file, running)),
+      ...await displacedIn(file, running, runningIt, options),
+      ...runningIt.flatMap((each) => leftAt(each, file, running)),
     ];
-    if (displaced.length > 0) return { version, displaced, isHeard: witnesses.length > 0 };
+    if (displaced.length > 0) return { version, displaced, isHeard: runningIt.length > 0 };
   }
 }
 
 async function displacedIn(
   file: LoadedGrid,
   running: Grid,
-  witnesses: readonly Testimony[],
+  runningIt: readonly BoxAnswer[],
   { edited, heard, own, reported, isAtHome }: KeptOptions,
 ): Promise<Displaced[]> {
   const { path, grid, definitions } = file;
@@ -91,8 +91,8 @@ async function displacedIn(
   const findings = {
     own,
     reported: withTold(reported, heard),
-    edited: witnesses.length === 0 ? edited && gridOfVersion(file, edited) : undefined,
-    runVersion: witnesses.map(({ box }) => box),
+    edited: runningIt.length === 0 ? edited && gridOfVersion(file, edited) : undefined,
+    runVersion: runningIt.map(({ box }) => box),
     runFile: heard.filter((each) => each.grid?.fingerprint === fingerprint).map(({ box }) => box),
   };
   const { isInUse, hasData } = evidenceOf(findings);
@@ -111,7 +111,7 @@ async function displacedIn(
 }
 
 /** The data that a box has kept of an agent which was taken out of the file, and which the file now puts elsewhere. */
-function leftAt({ box, grid }: Testimony, file: LoadedGrid, running: Grid): Displaced[] {
+function leftAt({ box, grid }: BoxAnswer, file: LoadedGrid, running: Grid): Displaced[] {
   const named = (each: Grid) =>
     Map.groupBy(withData(each, file.definitions), ({ id }) => entryOfData(id));
   const before = named(running);

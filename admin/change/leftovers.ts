@@ -2,11 +2,10 @@
 // them, and has them deleted.
 
 import type { StewardedBox } from "../../box/box_options.ts";
-import { forgetFounders, readFounders } from "../../box/journal/founders.ts";
-import { forgetHeard, readHeard } from "../../box/journal/heard.ts";
+import type { GridRecord } from "../../box/journal/grid_record.ts";
 import { dismiss, isNamed, readManifest } from "../../box/journal/manifest.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { entryOfData } from "../../core/grid/parts.ts";
+import { entryOfData, groupOf } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { BoxFolder } from "./stage_data.ts";
 
@@ -16,10 +15,7 @@ export function leftoversIn(grid: Grid, stored: Iterable<string>): string[] {
   return [...new Set(unnamed.map(entryOfData))];
 }
 
-/**
- * Deletes the data of those entries of `names` that the grid lacks. A later agent with such a name
- * must begin anew, so their replicas are forgotten too. Returns the ids whose data are gone.
- */
+/** Deletes the data of those entries of `names` that the grid lacks. Returns the ids whose data are gone. */
 export async function discardLeftovers(
   names: readonly string[],
   grid: Grid,
@@ -28,11 +24,16 @@ export async function discardLeftovers(
 ): Promise<AgentId[]> {
   const goes = (id: AgentId) => names.includes(entryOfData(id)) && !isNamed(id, grid);
   const discarded = running.keptAgents.filter(goes);
-  // These come first: after a crash, only the data would show that anything is left to do.
-  forgetFounders(folder, new Set(readFounders(folder).marks.keys().filter(goes)));
-  forgetHeard(folder, new Set(readHeard(folder).filter(goes)));
   await running.discard(discarded);
   const listed = Object.keys(await readManifest(folder, grid, box)) as AgentId[];
   await dismiss(folder, { grid, box }, listed.filter(goes), []);
   return discarded;
+}
+
+/**
+ * Those of `agents` whose data a change may delete. After a lost disk, a box may have served from
+ * an old version, which the grid knows nothing of. It keeps such data as leftovers.
+ */
+export function deletable(agents: readonly AgentId[], { hasOwnPast }: GridRecord): AgentId[] {
+  return agents.filter((id) => !hasOwnPast || groupOf(id) !== "");
 }

@@ -14,7 +14,7 @@ import { loadPlacedAfter } from "../placed.ts";
 import { holdingsIn } from "./disks.ts";
 import { findKeptVersion } from "./kept_version.ts";
 import { Stages } from "./stages.ts";
-import { relationOfFile, testimoniesIn } from "./starting_point.ts";
+import { enteredIn, relationOfFile } from "./starting_point.ts";
 import { versionOf } from "../versions.ts";
 
 export interface RunningVersion {
@@ -37,7 +37,7 @@ export async function versionEntered(
 ): Promise<RunningVersion> {
   const { path, grid } = loaded;
   const journal = box && join(folder ?? dataFolder(path, box), "journal");
-  const beside = folder === undefined ? testimoniesIn(gridFolder(path)) : [];
+  const beside = folder === undefined ? enteredIn(gridFolder(path)) : [];
   const progress = latestOf([(journal && readEntered(journal)) || {}, ...beside]);
   const running = async (version: GridVersion, all = version.boxes as readonly BoxId[]) => ({
     loaded: await new Stages(loaded).version(version),
@@ -66,6 +66,6 @@ export async function versionEntered(
 
 /** The boxes in the folder of a grid file that wait for a change to be agreed. */
 export function boxesStandingBy(path: string): BoxId[] {
-  return testimoniesIn(gridFolder(path))
+  return enteredIn(gridFolder(path))
     .flatMap(({ box, progress }) => progress?.stage === standingBy ? box : []);
 }

@@ -9,8 +9,6 @@ import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { needsData } from "../../core/contract/keeps_data.ts";
 import { formerOf } from "../../core/grid/parts.ts";
-import { forgetFounders, foundersOf, markFounders } from "../../box/journal/founders.ts";
-import { forgetHeard, readHeard } from "../../box/journal/heard.ts";
 import type { Journal } from "../../box/journal/journal.ts";
 import { readManifest } from "../../box/journal/manifest.ts";
 import { readEntered } from "../../box/journal/version.ts";
@@ -24,41 +22,14 @@ export interface BoxFolder {
   readonly folder: string;
 }
 
-/** Lets the replicas begin that a change founds on this box. Returns them too, to be marked as founders. */
+/** Lets the replicas begin that a change founds on this box. */
 export function founding(
   deployment: Deployment,
   { founded }: BoxStage,
   founder: Omit<Founding, "founded">,
-): { readonly deployment: Deployment; readonly beginning: AgentEntry[] } {
-  const { definitions } = deployment;
-  const grid = onDisk(deployment.grid, definitions, { ...founder, founded });
-  const beginning = agentsOf(grid, founder.box).filter(({ id, type, attrs }) =>
-    definitions.get(type)?.replica && attrs !== deployment.grid.agents.get(id)?.attrs
-  );
-  return { deployment: { ...deployment, grid }, beginning };
-}
-
-/**
- * Marks the replicas that begin now. Forgets those that have left, and the groups that the box has left, since later ones
- * may have the same names.
- */
-export function markReplicas(
-  { box, folder }: BoxFolder,
-  earlier: readonly Grid[],
-  grid: Grid,
-  beginning: readonly AgentEntry[],
-): void {
-  const isReplica = ({ attrs }: AgentEntry) => attrs["replicas"] !== undefined;
-  const before = earlier.flatMap(({ agents }) => [...agents.values()]).filter(isReplica);
-  const own = agentsOf(grid, box).filter(isReplica);
-  const stays = foundersOf(own);
-  forgetFounders(folder, foundersOf(before).difference(stays));
-  const isOfOwnGroup = (entry?: AgentEntry) => entry && !foundersOf([entry]).isDisjointFrom(stays);
-  const gone = readHeard(folder).filter((id) =>
-    before.some((entry) => entry.id === id) && !isOfOwnGroup(grid.agents.get(id))
-  );
-  forgetHeard(folder, new Set(gone));
-  markFounders(folder, { beginning, withData: [], now: Date.now() });
+): Deployment {
+  const grid = onDisk(deployment.grid, deployment.definitions, { ...founder, founded });
+  return { ...deployment, grid };
 }
 
 /** Whether a change leads on from what a box has run. Only then have the agents that it lacks now been removed on purpose. */

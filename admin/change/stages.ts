@@ -30,8 +30,6 @@ export interface BoxStage {
   readonly founded: ReadonlySet<AgentId>;
   /** The agents whose data the box no longer needs, by the names that the disk may have for them. */
   readonly discarded: readonly AgentId[];
-  /** The grids of the change before this one, as far as they were loaded. */
-  readonly earlier: readonly Grid[];
 }
 
 /** Two versions with their code, and the way from one to the other. */
@@ -44,7 +42,7 @@ export interface LoadedChange {
 /** The grid of a box that waits to become a part of one. */
 export function withoutAgents(loaded: LoadedGrid, boxes: readonly BoxId[]): BoxStage {
   const grid = { ...loaded.grid, agents: new Map(), boxes };
-  return { loaded: { ...loaded, grid }, founded: new Set(), discarded: [], earlier: [] };
+  return { loaded: { ...loaded, grid }, founded: new Set(), discarded: [] };
 }
 
 export class Stages {
@@ -151,7 +149,7 @@ export class Stages {
     if (planned !== undefined) return planned;
     const to = await this.version(change.to);
     const founded = new Set(isKnown ? entered.founded : []);
-    return { loaded: await this.#withCode(to.grid, [to]), founded, discarded: [], earlier: [] };
+    return { loaded: await this.#withCode(to.grid, [to]), founded, discarded: [] };
   }
 
   async #planned({ change, stage }: ChangeProgress, box: BoxId): Promise<BoxStage> {
@@ -173,7 +171,6 @@ export class Stages {
       loaded: await this.#withCode(planned.grid, isLast ? [to] : [from, to]),
       founded: planned.founded,
       discarded: discardedIn(plan, stage, box),
-      earlier: [plan.from, ...plan.stages.slice(0, stage).map(({ grid }) => grid)],
     };
   }
 

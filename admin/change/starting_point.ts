@@ -1,7 +1,6 @@
 // Decides what a starting box runs: its grid file, the version that the other boxes run, or nothing yet. It asks
 // its own data, the folders of the other boxes of this machine, and the boxes that run.
 
-import { dirname } from "@std/path";
 import { withData } from "../../agents/config_agent/displaced.ts";
 import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts";
 import type { Stored } from "../../agents/config_agent/protocol.ts";
@@ -22,21 +21,20 @@ import {
 import type { Json } from "../../core/data/data.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { OvidError } from "../../core/error.ts";
-import { type AgentEntry, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import { type AgentEntry, byPresentNames } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
-import { isFolder } from "../../box/if_there.ts";
 import type { GridRecord } from "../../box/journal/grid_record.ts";
 import { readRestored, RestoreOrigin } from "../../box/journal/origin.ts";
 import { readEntered } from "../../box/journal/version.ts";
-import { fileNameOf, gridFolder } from "../folders.ts";
-import { foldersIn, journalsIn } from "../offline/journals.ts";
+import { gridFolder } from "../folders.ts";
+import { journalsIn } from "../offline/journals.ts";
 import type { LoadedGrid } from "../load.ts";
 import { holdingsIn } from "./disks.ts";
-import type { FirstContactOptions } from "./first_contact.ts";
+import { mayHaveGoOvid } from "../start/data_boxes.ts";
 import { findKeptVersion, type Kept } from "./kept_version.ts";
 import { sampleOf } from "./grid_poller.ts";
-import { type Account, isOfOwnGrid, type Testimony } from "./testimony.ts";
+import { type Account, type BoxAnswer, isOfOwnGrid } from "./box_answer.ts";
 import { ifPermitted } from "../../box/owner_only.ts";
 
 /** What a starting box knows of the versions of its grid. */
@@ -49,9 +47,9 @@ export interface StartingPoint {
   /** Why it does not run a file that was edited by hand. */
   readonly kept?: Kept | undefined;
   /** What a running box of its grid has said of that. */
-  readonly witness?: Account | undefined;
+  readonly account?: Account | undefined;
   /** What all running boxes of its grid that it has asked have said. */
-  readonly heard: readonly Testimony[];
+  readonly heard: readonly BoxAnswer[];
   /** The data of its config agent. */
   readonly stored: Readonly<Stored>;
   /** Whether their progress comes from another box, and is not on the disk yet. */
@@ -77,10 +75,9 @@ export interface Starting {
   readonly isAtHome: boolean;
   /** See `StartBoxOptions`. */
   readonly join?: boolean | undefined;
-  readonly isNew?: boolean | undefined;
-  readonly ask: (box: BoxId, told?: string) => Promise<Testimony | undefined>;
-  /** Opens the box's port, and waits as first_contact.ts says. */
-  readonly listen: (options: FirstContactOptions) => Promise<Testimony[]>;
+  /** What the running boxes have said while it waited with an empty disk; undefined if it has not waited. */
+  readonly answers: readonly BoxAnswer[] | undefined;
+  readonly ask: (box: BoxId) => Promise<BoxAnswer | undefined>;
 }
 
 /** How a file relates to a change. The text counts too, since another release may expand the same file otherwise. */
@@ -94,12 +91,12 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
   const { box, file, version, folder, images, record, isAtHome, join } = starting;
   const { grid } = file;
   const own = readConfigAgent(box, images.get(configAgentOn(box)));
-  const answers = await askOthers(starting, own.progress);
+  const answers = starting.answers ?? await askOthers(starting, own.progress);
   const heard = answers.filter((each) => isOfOwnGrid(each, record, { grid, ...version }));
-  const beside = isAtHome ? testimoniesIn(gridFolder(grid.file)) : [];
+  const beside = isAtHome ? enteredIn(gridFolder(grid.file)) : [];
   const hasNoData = images.keys().every((id) => id === configAgentOn(box));
-  const hearer = { box, version, folder, progress: own.progress, hasNoData };
-  const news = newsIn([...heard, ...beside], hearer);
+  const asking = { box, version, folder, progress: own.progress, hasNoData };
+  const news = newsIn([...heard, ...beside], asking);
   const stored = news === undefined ? own : { ...own, progress: news };
   const { progress } = stored;
   // A box that has run before does not stand by for another grid, whatever its file says.
@@ -107,8 +104,8 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
   const stranger = asked.find(({ expects }) => expects === false)?.box;
   // A restore has put the box into a grid that begins at version 0.
   const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
-  const witness = heard.find((each) => news ? each.progress === news : each.expects)?.grid;
-  const found = { stored, isLearned: news !== undefined, waits, stranger, witness, heard };
+  const account = heard.find((each) => news ? each.progress === news : each.expects)?.grid;
+  const found = { stored, isLearned: news !== undefined, waits, stranger, account, heard };
   const isEdited = relationOfFile(version, progress) === "edited";
   const situation = { box, file: grid, progress, isEdited, hasNoData, waits };
   const runs = runsRegardless(situation);
@@ -145,31 +142,24 @@ function requireNoCopy(starting: Starting, { displaced }: Kept): void {
 }
 
 /** What the boxes that run say, as far as the starting box needs to know. */
-async function askOthers(starting: Starting, progress?: ChangeProgress): Promise<Testimony[]> {
-  const { box, file: { grid }, version, record, ask, listen } = starting;
+async function askOthers(starting: Starting, progress?: ChangeProgress): Promise<BoxAnswer[]> {
+  const { box, file: { grid }, record, ask } = starting;
   const known = progress ? boxesOfChange(progress.change) : record?.version.boxes as BoxId[] ?? [];
   const others = [...new Set([...grid.boxes, ...known])].filter((each) => each !== box);
-  const asked = shouldAsk(starting, others)
-    ? Promise.all(sampleOf(others).map((each) => ask(each)))
-      .then((answers) => answers.flatMap((each) => each ?? []))
-    : Promise.resolve([]);
-  if (!shouldListen(starting)) return await asked;
-  // A box that has never met all others may have lost its disk as well.
-  const isEnough = (testimony: Testimony) =>
-    testimony.expects !== undefined && isOfOwnGrid(testimony, record, { grid, ...version }) &&
-    (testimony.progress !== undefined || testimony.grid?.hasMet !== false);
-  return await listen({ asked, ask, isEnough });
+  if (!shouldAsk(starting, others)) return [];
+  const answers = await Promise.all(sampleOf(others).map(ask));
+  return answers.flatMap((each) => each === undefined || each.empty ? [] : each);
 }
 
 /** A box that hears what others know. */
-export interface Hearer extends Pick<Starting, "box" | "version" | "folder"> {
+export interface AskingBox extends Pick<Starting, "box" | "version" | "folder"> {
   readonly progress: ChangeProgress | undefined;
   readonly hasNoData: boolean;
 }
 
 /** The latest change that a box has missed, as told by boxes whose data go together with its own. */
-export function newsIn(heard: readonly Testimony[], hearer: Hearer): ChangeProgress | undefined {
-  const { box, version, folder, progress: own, hasNoData } = hearer;
+export function newsIn(heard: readonly BoxAnswer[], asking: AskingBox): ChangeProgress | undefined {
+  const { box, version, folder, progress: own, hasNoData } = asking;
   if (heard.every(({ progress }) => progress === undefined)) return undefined;
   const isAgreed = own !== undefined && own.stage !== standingBy;
   const origin = new RestoreOrigin(folder, isAgreed || !hasNoData);
@@ -179,30 +169,18 @@ export function newsIn(heard: readonly Testimony[], hearer: Hearer): ChangeProgr
   );
 }
 
-/** The types that GoOvid has. */
-const goOvidType = /^(chat|dummy|kvs_(client|replica|tty)|paxos_(client|controller|replica))$/;
-
-/** Whether some boxes of a grid may be GoOvid's. These know no clients, so they are not asked. */
-export const mayHaveGoOvid = ({ agents }: Grid): boolean =>
-  agents.values().every(({ type }) => goOvidType.test(type));
-
 const dataAgentsOf = ({ box, file: { grid, definitions } }: Starting): AgentEntry[] =>
   withData(grid, definitions).filter((each) => each.box === box);
-
-/** Whether a box would serve data from an empty disk. A replica that is not new waits for its group anyway. */
-function shouldListen(starting: Starting): boolean {
-  const { file: { grid, definitions }, images, record, join, isNew } = starting;
-  if (join !== undefined || record !== undefined || images.size > 0) return false;
-  return !mayHaveGoOvid(grid) &&
-    dataAgentsOf(starting).some(({ type }) => isNew || !definitions.get(type)?.replica);
-}
 
 /**
  * A box that has run this very file, and has data for all of its agents, starts at once. If it has missed a change, it
  * hears of it later.
  */
 function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
-  const { box, file: { grid }, version, images, record, join } = starting;
+  const { box, file: { grid, definitions }, version, images, record, join } = starting;
+  const hasReplica = dataAgentsOf(starting).some(({ type }) => definitions.get(type)?.replica);
+  // A replica that starts without its peers must not begin again if they remember it.
+  if (record === undefined && hasReplica) return true;
   if (join === false || others.length === 0) return false;
   if (join || images.has(configAgentOn(box))) return true;
   const named = byPresentNames(images, grid);
@@ -212,17 +190,11 @@ function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
     ? images.size > 0
     : record.version.fingerprint !== version.fingerprint;
   const isEmpty = dataAgentsOf(starting).some(({ id }) => !named.has(id));
-  if (!mayHaveGoOvid(grid) && (isEdited || isEmpty || !fits)) return true;
-  if (images.size > 0 && fits) return false;
-  // Little is at stake, so it asks only if another grid file beside its own has run the other boxes.
-  const home = gridFolder(grid.file);
-  return foldersIn(dirname(home)).some((folder) =>
-    folder !== home && others.some((other) => isFolder(`${folder}/${fileNameOf(other)}`))
-  );
+  return !mayHaveGoOvid(grid) && (isEdited || isEmpty || !fits);
 }
 
 /** What the boxes in the folder of a grid have entered. Those that have left may outlive the data of all others. */
-export function testimoniesIn(folder: string): Testimony[] {
+export function enteredIn(folder: string): BoxAnswer[] {
   return journalsIn(folder).flatMap((journal) => {
     const { box, progress } = ifPermitted(() => readEntered(journal)) ?? {};
     if (box === undefined || progress === undefined) return [];

@@ -13,7 +13,7 @@ import type { BoxId } from "../../core/id.ts";
 import { fileName as recordName } from "../../box/journal/grid_record.ts";
 import type { Kept } from "./kept_version.ts";
 import { relationOfFile, type StartingPoint } from "./starting_point.ts";
-import type { GridClaim } from "./testimony.ts";
+import type { GridClaim } from "./box_answer.ts";
 
 /** @param own The box's grid file, if the box comes from that and not from an earlier stage. */
 export function describeStage(progress: ChangeProgress, box: BoxId, own?: GridVersion): string {

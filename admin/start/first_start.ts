@@ -1,174 +1,197 @@
-// The first start of a group of replicas: when a box must be started as new, and which of its replicas may then begin.
+// Decides whether somebody has said that a grid is new, and holds back a box with an empty folder.
 
 import { join } from "@std/path";
-import { asLost, asNew, replicasIn, strangersIn } from "../../agents/new_group.ts";
-import type { DurableImage } from "../../core/messages/envelope.ts";
-import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
-import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { formerOf, groupOf, roleOf } from "../../core/grid/parts.ts";
-import { exists } from "../../box/if_there.ts";
-import { realFiles } from "../../box/journal/files.ts";
-import { foundersOf, markFounders } from "../../box/journal/founders.ts";
-import { forgetHeard, readHeard } from "../../box/journal/heard.ts";
-import { readData } from "../../box/journal/recovery.ts";
+import type { RunningAnswer } from "../../agents/birth.ts";
+import { replicasIn } from "../../agents/new_group.ts";
+import { ifThere } from "../../box/if_there.ts";
+import { readBirthRecord, writeBirthRecord } from "../../box/journal/birth_record.ts";
+import { fileName as gridRecordName } from "../../box/journal/grid_record.ts";
+import type { BoxLog } from "../../box/box_options.ts";
+import { isHere } from "../../core/config/address.ts";
+import type { BoxId } from "../../core/id.ts";
+import { shellWord } from "../../core/text/wording.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
+import { askBox, type BoxDialer } from "../change/ask_box.ts";
+import { type BoxAnswer, isOfOwnGrid } from "../change/box_answer.ts";
 import { gridError } from "../error.ts";
-import { dataFolder } from "../folders.ts";
-import type { CheckedGrid, LoadedGrid, RunnableGrid } from "../load.ts";
-import type { Witnesses } from "./lost_disk.ts";
+import { dataFolder, gridFolder } from "../folders.ts";
+import type { LoadedGrid } from "../load.ts";
+import { fingerprintOf } from "../../core/grid/change.ts";
+import { dataBoxesOf, hasData, isEmptyFolder, mayHaveGoOvid, needsBirth } from "./data_boxes.ts";
+import { type Admission, awaitAdmission, type EmptyStartOptions } from "./empty_box.ts";
+import { allowToBegin } from "./new_groups.ts";
+import { hasStarted, homesOf, isVeryFirstStart, orphanAbove } from "./started_grids.ts";
 
-type Images = ReadonlyMap<AgentId, DurableImage>;
+const manual = '(see "Begin empty" in docs/reference/recovery.md)';
 
-/** It brings VR, Paxos and Gobby's machine with it, so only a box with data of a replica loads it. */
-const loadStoredReplica = () => import("../../agents/stored_replica.ts");
-
-const notMoved = (name: string, isNew: string) =>
-  `"${name}" has not moved to its "boxes" yet; use ${isNew} for their first start, which keeps all data`;
+/** How a grid is started, as far as that says whether it is new. */
+export interface Occasion {
+  /** See `StartBoxOptions`. */
+  readonly isNew?: boolean | undefined;
+  /** Whether a developer runs it, who deletes data as a matter of course. */
+  readonly isDevelopment?: boolean | undefined;
+  /** The data folder, if that is not the default one. */
+  readonly dataFolder?: string | undefined;
+}
 
 /**
- * Fails if the replicas of a grid would wait forever unless they start as new: all of them, or those of an agent that moves to
- * several boxes.
+ * Whether a grid whose boxes are all empty may begin.
  *
- * @throws {OvidError} `start.needs_new` in that case.
+ * @param homes Its default data folders.
+ * @param addresses Where its boxes listen.
  */
-export async function requireBegun(
-  loaded: LoadedGrid,
+export function isSaidToBeNew(
+  { isNew, isDevelopment, dataFolder }: Occasion,
+  homes: readonly string[],
+  addresses: Iterable<string>,
+): boolean {
+  if (isNew === true || isDevelopment === true) return true;
+  const isLoopback = [...addresses].every((address) => isHere(`tcp://${address}`));
+  return dataFolder === undefined && isLoopback && isVeryFirstStart(homes);
+}
+
+/**
+ * @param folders The data folders of the boxes that are to start as new.
+ * @param home What the user would delete to begin empty.
+ * @throws {OvidError} `folder.exists` if one has data.
+ */
+export async function requireEmpty(
+  folders: readonly string[],
+  home: string,
+  nameOption: OptionNamer,
 ): Promise<void> {
-  const { path, grid, definitions, nameOption } = loaded;
   const isNew = nameOption("isNew");
-  const refuse = (why: string) =>
-    gridError(
-      "start.needs_new",
-      `Cannot start grid ${JSON.stringify(path)} without ${isNew}: ${why}`,
-    );
-  const members = strangersIn(grid, definitions);
-  if (members.length === 0) return;
-  for (const former of grid.agents.values().filter(({ type }) => roleOf(type) === "former")) {
-    const name = groupOf(former.id);
-    if (await pastOf(loaded, name, members) === "begun") continue;
-    if ((await dataOf(loaded, former.box))?.has(former.id)) throw refuse(notMoved(name, isNew));
-  }
-  if (members.some(({ box }) => exists(dataFolder(path, box)))) return;
-  throw refuse(`its replicas have no data yet; use ${isNew} for the first start only`);
-}
-
-/**
- * Whether a grid whose boxes are all on this machine has gained an agent with replicas, which may then start as new.
- *
- * @param atStart The grid with which the command has started. A replica of it that has no journal may have lost its data.
- */
-export async function hasAddedGroup(loaded: LoadedGrid, atStart: Grid): Promise<boolean> {
-  const members = strangersIn(loaded.grid, loaded.definitions);
-  const isAddedSince = ({ id }: AgentEntry) => !atStart.agents.has(id);
-  if (!members.every((each) => isAddedSince(each) || hasJournal(loaded, each.box))) return false;
-  for (const [name, replicas] of Map.groupBy(members, ({ id }) => groupOf(id))) {
-    if (name === "") continue;
-    const past = await pastOf(loaded, name, members);
-    if (past === "none" || (past === "unknown" && replicas.every(isAddedSince))) return true;
-  }
-  return false;
-}
-
-/**
- * Whether the folders of this machine show that a replica of the agent `name` has taken part in its group, or that none has
- * ever run. One that has only waited for its group may have lost its disk before, and an unreadable journal proves nothing.
- */
-async function pastOf(
-  loaded: LoadedGrid,
-  name: string,
-  members: readonly AgentEntry[],
-): Promise<"begun" | "none" | "unknown"> {
-  const replicas = members.filter(({ id }) => groupOf(id) === name);
-  // Mostly this spares reading the journals.
-  const heard = replicas.flatMap(({ box }) => readHeard(journalOf(loaded, box)));
-  if (heard.some((id) => groupOf(id) === name)) return "begun";
-  const { hasTakenPart } = await loadStoredReplica();
-  let mayHaveRun = false;
-  for (const each of replicas) {
-    const images = await dataOf(loaded, each.box);
-    if (images !== undefined && hasTakenPart(each, loaded.definitions, images)) return "begun";
-    mayHaveRun ||= images?.has(each.id) ?? true;
-  }
-  return mayHaveRun ? "unknown" : "none";
-}
-
-const journalOf = ({ path }: LoadedGrid, box: BoxId): string =>
-  join(dataFolder(path, box), "journal");
-
-/** A folder whose files are gone is a lost disk too. */
-function hasJournal(loaded: LoadedGrid, box: BoxId): boolean {
-  const folder = journalOf(loaded, box);
-  return exists(folder) &&
-    [...Deno.readDirSync(folder)].some(({ isFile, isSymlink }) => isFile || isSymlink);
-}
-
-/** Undefined if the journal cannot be read. Its box reports what is wrong with it. */
-async function dataOf(loaded: LoadedGrid, box: BoxId): Promise<Images | undefined> {
-  const images = await readData(realFiles, journalOf(loaded, box)).catch(() => undefined);
-  return images && byPresentNames(images, loaded.grid);
-}
-
-/**
- * For a box that does not start as new: refuses an agent that moves to several boxes and has its old data here, since
- * its replicas would wait forever.
- */
-export function requireNew({ grid, nameOption }: CheckedGrid, box: BoxId, images: Images): void {
-  const isNew = nameOption("isNew");
-  for (const { id, type } of agentsOf(grid, box)) {
-    if (roleOf(type) !== "replica" || images.has(id)) continue;
-    const name = agentId(groupOf(id));
-    if (!images.has(formerOf(name))) continue;
+  for (const folder of folders) {
+    if (!await hasData(join(folder, "journal"))) continue;
     throw gridError(
-      "start.needs_new",
-      `Cannot start box ${box} without ${isNew}: ${notMoved(name, isNew)}`,
+      "folder.exists",
+      `Cannot start with ${isNew}: ${folder} has data. Leave ${isNew} out, since it is only for a ` +
+        `first start. ${howToBeginEmpty(home, nameOption)}`,
     );
   }
 }
 
-/** A box that is about to start. */
-interface Start {
+/**
+ * Checks a grid whose boxes are all about to start in their default folders.
+ *
+ * @throws {OvidError} `start.needs_new` if all would wait, or `folder.exists` if it cannot be new.
+ */
+export async function requireStartable(
+  loaded: LoadedGrid,
+  occasion: Occasion,
+  addresses: Iterable<string>,
+): Promise<void> {
+  const { path, grid, nameOption } = loaded;
+  const folders = grid.boxes.map((box) => dataFolder(path, box));
+  if (occasion.isNew) return await requireEmpty(folders, gridFolder(path), nameOption);
+  const journals = folders.map((folder) => join(folder, "journal"));
+  if (!needsBirth(loaded) || journals.some((each) => readBirthRecord(each)?.roster)) return;
+  if ((await Promise.all(journals.map(isEmptyFolder))).includes(false)) return;
+  if (isSaidToBeNew(occasion, homesOf(path), addresses)) return;
+  const advice = adviceForEmpty(
+    gridFolder(path),
+    homesOf(path),
+    `start with ${nameOption("isNew")}`,
+  );
+  throw gridError(
+    "start.needs_new",
+    `Cannot start grid ${JSON.stringify(path)}: it has no data. ${advice}`,
+  );
+}
+
+/** @param home The folder with the data of a box, or of all boxes. */
+export const howToBeginEmpty = (home: string, nameOption: OptionNamer): string =>
+  `To begin empty, and lose all data, stop all boxes, delete ${home}, and start with ${
+    nameOption("isNew")
+  }`;
+
+/**
+ * What to do for an empty `folder` if the grid is not said to be new.
+ *
+ * @param act How to say so.
+ */
+export function adviceForEmpty(folder: string, homes: readonly string[], act: string): string {
+  const orphan = orphanAbove(homes);
+  const moved = orphan === undefined ? "" : ` The data in ${orphan} have lost their grid file.`;
+  return `If the grid has run before, put its data back into ${folder}, as by mounting the disk, ` +
+    `or restore a backup.${moved} To begin empty, ${act} ${manual}`;
+}
+
+/** A box that is about to start from a grid file. */
+export interface FirstStart extends Occasion, Pick<EmptyStartOptions, "open" | "signal"> {
   readonly box: BoxId;
-  /** Its journal, and the data in it. */
+  /** Its data folder. */
   readonly folder: string;
-  readonly images: Images;
-  readonly isNew: boolean;
-  readonly warn: (text: string) => void;
-  /** Throws if these replicas, of which no other box has heard, must not found a group. */
-  readonly requireFirst?: (founders: readonly AgentId[]) => void;
+  /** Where the boxes of its file listen. */
+  readonly addresses: Iterable<string>;
+  /** See `StartBoxOptions`. */
+  readonly join?: boolean | undefined;
+  readonly asker: BoxDialer;
+  readonly log: BoxLog;
 }
 
 /**
- * Marks the founders of a box, and returns the grid that it runs. With `isNew`, or by their attr `bootstrap`, replicas that
- * are really new may begin.
+ * Waits until a box may run. Resolves to "alone" if it begins empty without its peers, and to
+ * undefined if it has data, needs none, or is to join a grid.
+ *
+ * @throws {OvidError} `start.failed` if it has lost its data, and no other box could take it in.
  */
-export async function beginReplicas(
-  { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
-  { box, folder, images, isNew, warn, requireFirst }: Start,
-  witnesses: Witnesses,
-): Promise<Grid> {
-  const here = replicasIn(grid, definitions).filter((replica) => replica.box === box);
-  const strangers = new Set(strangersIn(grid, definitions));
-  const stored = here.some(({ id }) => images.has(id)) ? await loadStoredReplica() : undefined;
-  const { withData = [], empty = [] } = Object.groupBy(
-    here,
-    (replica) => stored?.hasTakenPart(replica, definitions, images) ? "withData" : "empty",
-  );
-  // A replica that has only waited relies on no promise, but stored data may count the requests that it got.
-  forgetHeard(folder, foundersOf(empty.filter(({ id }) => images.has(id))));
-  const claiming = empty.filter((replica) => isNew || !strangers.has(replica));
-  const lost = claiming.length > 0
-    ? await (await import("./lost_disk.ts")).findLost(
-      { grid, definitions },
-      claiming,
-      folder,
-      witnesses,
-    )
-    : new Set<AgentId>();
-  for (const id of lost) {
-    warn(`agent ${id} is not new, but has lost its disk: other boxes have heard from it`);
-  }
-  const beginning = claiming.filter(({ id }) => !lost.has(id));
-  if (beginning.length > 0) requireFirst?.(beginning.map(({ id }) => id));
-  markFounders(folder, { beginning, withData, now: Date.now() });
-  const notNew = new Set([...lost, ...withData.map(({ id }) => id)]);
-  return asLost(isNew ? asNew(grid, definitions, notNew) : grid, lost);
+export async function admitBox(
+  loaded: LoadedGrid,
+  start: FirstStart,
+): Promise<Admission | "alone" | undefined> {
+  const { path, grid, nameOption } = loaded;
+  const { box, asker } = start;
+  const dataBoxes = dataBoxesOf(loaded);
+  const folder = join(start.folder, "journal");
+  if (start.join === true || !dataBoxes.includes(box) || !await isEmptyFolder(folder)) return;
+  if (mayHaveGoOvid(grid)) return "alone";
+  const homes = homesOf(path);
+  const isNew = isSaidToBeNew(start, homes, start.addresses);
+  if (start.join === false && isNew) return "alone";
+  const givesUp = !isNew && grid.boxes.length === 1 && hasStarted(homes);
+  const withFlag = `start with ${nameOption("isNew")}`;
+  const act = givesUp ? withFlag : `run ovid init ${shellWord(path)} once, or ${withFlag}`;
+  const question = { fingerprint: fingerprintOf(grid), boxes: grid.boxes };
+  return await awaitAdmission({
+    ...start,
+    folder,
+    boxes: grid.boxes,
+    dataBoxes,
+    isNew,
+    givesUp,
+    advice: adviceForEmpty(start.folder, homes, act),
+    ask: (other, told) => askBox(other, asker, { ...question, told }),
+    readRunning: (answer) => runningGridIn(answer, { grid, ...question }),
+  });
+}
+
+/** Stores how the wait has ended in the journal `folder`, which is open now. */
+export function recordAdmission(
+  { grid, definitions }: Pick<LoadedGrid, "grid" | "definitions">,
+  box: BoxId,
+  folder: string,
+  admission: Admission | "alone",
+): void {
+  const replicas = replicasIn(grid, definitions).filter((replica) => replica.box === box);
+  if (admission === "alone") return allowToBegin(folder, replicas);
+  const { record: { roster, ...record }, bornAs } = admission;
+  // The small files of a folder that has lost its journal are those of another disk.
+  ifThere(() => Deno.removeSync(join(folder, gridRecordName)));
+  if (bornAs === undefined || roster === undefined) return writeBirthRecord(folder, record);
+  const begins = { number: 0, replicas: replicas.map(({ id }) => id) };
+  writeBirthRecord(folder, { disk: record.disk, roster, gridId: bornAs, begins });
+}
+
+/** A box without data runs from its first moment, so it knows the asker only once the two have met. */
+function runningGridIn(
+  answer: BoxAnswer,
+  file: Parameters<typeof isOfOwnGrid>[2],
+): RunningAnswer | undefined {
+  const { expects, progress, grid, gridId } = answer;
+  if (expects === false) return { gridId: gridId ?? "", knowsAsker: true };
+  if (gridId === undefined || !isOfOwnGrid(answer, undefined, file)) return undefined;
+  const knowsAsker = progress !== undefined || grid?.yourDisk !== undefined ||
+    grid?.hasMet === true;
+  return { gridId, knowsAsker };
 }

@@ -20,5 +20,5 @@ const changes: ReadonlyMap<string, string> = new Map([
 export function groupNews(
   nameOption: OptionNamer,
 ): Pick<BoxOptions, "news" | "warnings" | "nameOption"> {
-  return { news: changes, warnings: standingBy(nameOption("isNew")), nameOption };
+  return { news: changes, warnings: standingBy, nameOption };
 }

@@ -6,8 +6,7 @@ import { OvidError } from "../../core/error.ts";
 /** The version of each format that this build writes, and the newest that it reads. */
 export const formatVersions = {
   agents: 1,
-  heard: 1,
-  founders: 1,
+  birth: 1,
   progress: 1,
   restored: 1,
   version: 1,
@@ -39,7 +38,7 @@ export function requireVersion(format: FormatName, found: number, path: string):
   }
 }
 
-/** The words with which a text file begins, such as `ovid heard 1`. */
+/** The words with which a text file begins, such as `ovid grid 1`. */
 export function markerOf(format: FormatName): string {
   return `ovid ${format} ${formatVersions[format]}`;
 }

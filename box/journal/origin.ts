@@ -142,10 +142,7 @@ export class RestoreOrigin {
   }
 }
 
-/**
- * Why a box ignores a peer whose data are not from the same restore, and what to do. `isNew` is the
- * user's name for the option --new.
- */
-export const describeOrigin = (peer: BoxId, isNew: string): string =>
+/** Why a box ignores a peer whose data are not from the same restore, and what to do. */
+export const describeOrigin = (peer: BoxId): string =>
   `ignores all mail from ${peer}: the data of one of the two boxes are older than the last ovid restore. ` +
-  `Stop that box, move its data folder away, and start it without ${isNew}`;
+  "Stop that box, move its data folder away, and start it again";

@@ -104,6 +104,10 @@ interface Listing {
   readonly stores: readonly string[];
 }
 
+/** Whether a file of a journal's folder has data of agents. */
+export const isDataFile = (name: string): boolean =>
+  (namePattern.test(name) && !name.endsWith(".tmp")) || storeOfFile(name) !== undefined;
+
 async function list(files: JournalFiles, folder: string): Promise<Listing> {
   const names = await attempt("list", folder, () => files.list(folder));
   const generationsOf = (kind: string) =>

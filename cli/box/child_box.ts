@@ -139,7 +139,7 @@ export function passOn(call: ParsedArguments, more: readonly string[]): string[]
 
 /** Starts boxes on behalf of a box's agents, with the flags that the box itself got in `call`. */
 export function starterOf(path: string, call: ParsedArguments): BoxStarter {
-  const flags = passOn(call, ["new"]);
+  const flags = passOn(call, []);
   return {
     start(box, { loss }) {
       const prefix = readLogFormat(call) === "json" ? "" : `${box} | `;

@@ -1,5 +1,6 @@
 // Reloads the plugins of a running box.
 
+import type { Advise } from "./begin_empty.ts";
 import { activitiesIn, type ActivityModule, activityModules } from "../../admin/activities.ts";
 import type { LoadedGrid, RunnableGrid } from "../../admin/load.ts";
 import type { Box } from "../../box/box.ts";
@@ -73,7 +74,9 @@ export function versionsOf(
 /** Reloads the plugins and the activities of a running box in place when their files change. */
 export function watchPlugins(
   box: Box,
-  { grid, types, written, modules = [], activities = {}, remote }: Reloadable,
+  { grid, types, written, modules = [], activities = {}, remote, advise }: Reloadable & {
+    readonly advise: Advise;
+  },
   call: ParsedArguments,
   log: BoxLog,
 ): AsyncDisposable {
@@ -149,7 +152,9 @@ export function watchPlugins(
       if (checked.grid === undefined) unfit.add(type);
     }
     if (checked) await requireRightCode("reload", checked.source.file, checked);
-    const agents = await box.replace(type, replacement);
+    const agents = await box.replace(type, replacement).catch((error) =>
+      Promise.reject(advise(error))
+    );
     present = next;
     definitions.set(type, definition);
     if ("files" in code) {

@@ -30,7 +30,7 @@ const subcommandsHelp = Object.entries(subcommands).map(([usage, { doc }]) =>
 )
   .join("\n");
 
-const beside = ["ovid box examples/gobby/grid.json --new"];
+const beside = ["ovid box examples/gobby/grid.json"];
 /** A setup command for the examples, which waits until the boxes have elected a master. */
 const ready = "ovid gobby --timeout 120000 examples/gobby/grid.json put ready yes";
 
@@ -86,7 +86,7 @@ another client has the lock, so lock or elect did not run its command.`,
     "ovid gobby examples/gobby/grid_with_spares.json members replace locks/r3 locks/r4": {
       doc: "Replaces a lost replica by a spare",
       after: [ready.replace("grid", "grid_with_spares")],
-      beside: ["ovid box examples/gobby/grid_with_spares.json --new"],
+      beside: ["ovid box examples/gobby/grid_with_spares.json"],
     },
     "ovid gobby examples/gobby/grid.json": {
       doc: "A prompt that accepts the same commands",

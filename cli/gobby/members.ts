@@ -22,15 +22,14 @@ export function showMembers({ epoch, primary, replicas }: GroupMembers): string 
   return [`epoch ${epoch}`, ...lines, ...hintFor(replicas)].join("\n");
 }
 
-// Advice for a group in which most replicas have lost their disks. Usually the user forgot --new;
-// without a majority the group cannot admit anyone.
+// Advice for a group in which most replicas have lost their disks.
 function hintFor(replicas: readonly GroupReplica[]): string[] {
   const members = replicas.filter(({ isMember }) => isMember);
   const lost = members.filter(({ state }) => state === "lost");
   if (isMajority(members.length - lost.length, members.length)) return [];
   return [
-    "Most replicas have lost their disks, so the group cannot add any. If it has never run, stop all",
-    'boxes, and start them with --new. Otherwise read "A lost majority" in docs/reference/recovery.md.',
+    "Most replicas have lost their disks, so the group cannot add any.",
+    'Read "A lost majority" in docs/reference/recovery.md.',
   ];
 }
 

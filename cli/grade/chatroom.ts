@@ -10,6 +10,7 @@ import { type Command, wholeNumber } from "../shell/command.ts";
 import { nameService } from "../box/telemetry.ts";
 import { logFormatFlag, openLog, readLogFormat } from "../shell/log.ts";
 import { runBox } from "../box/one_box.ts";
+import { parentOf } from "../box/parent_input.ts";
 
 export const serversMax = 1000;
 
@@ -53,7 +54,7 @@ commands of masters on PORT, 10000 or higher, on loopback.`,
       interactive: false,
       log,
     }, {
-      supervised: call.has("supervised"),
+      parent: parentOf(call),
       about: `masters on port ${masterPort}`,
     });
   },

@@ -14,6 +14,7 @@ import { type Command, givenByUser, wholeNumber } from "../shell/command.ts";
 import { labServer, ownLabs } from "./lab_servers.ts";
 import { logFormatFlag, openLog, readLogFormat } from "../shell/log.ts";
 import { runBox } from "../box/one_box.ts";
+import { parentOf } from "../box/parent_input.ts";
 import { nameService } from "../box/telemetry.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";
 
@@ -62,7 +63,7 @@ ${Object.entries(ownLabs).map(([name, { synopsis }]) => `  ${name} ${synopsis}`)
       log,
       debug: call.has("debug"),
     }, {
-      supervised: call.has("supervised"),
+      parent: parentOf(call),
       about: `masters on port ${port}`,
       beside(box) {
         box.deviceEvent(agent, { device: "terminal", event: { type: "line", text: args } });

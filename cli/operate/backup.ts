@@ -37,7 +37,7 @@ With certificates, the client must have the right to control.`,
   examples: {
     "ovid backup examples/gobby/grid.json monday": {
       doc: "Copies the data of three boxes to the folder monday",
-      beside: ["ovid box examples/gobby/grid.json --new"],
+      beside: ["ovid box examples/gobby/grid.json"],
     },
   },
   async run(call) {

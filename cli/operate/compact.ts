@@ -25,7 +25,7 @@ With certificates, the client must have the right to control.`,
   examples: {
     "ovid compact examples/gobby/grid.json": {
       doc: "Removes deleted keys and old values from three boxes",
-      beside: ["ovid box examples/gobby/grid.json --new"],
+      beside: ["ovid box examples/gobby/grid.json"],
     },
   },
   async run(call) {

@@ -58,7 +58,7 @@ certificates, the right to control. An entity that cannot be read is named on st
   examples: {
     "ovid dump examples/shop/grid.json orders": {
       doc: "One line for each order",
-      beside: ["ovid box examples/shop/grid.json --new"],
+      beside: ["ovid box examples/shop/grid.json"],
       after: [
         `ovid send examples/shop/grid.json orders '{"type":"place","order":"a1","item":"tea","units":2}' --timeout 60000`,
       ],

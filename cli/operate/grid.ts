@@ -26,7 +26,7 @@ must have the right to control.`,
   examples: {
     "ovid grid examples/gobby/grid.json": {
       doc: "The grid that runs, to compare with the file",
-      beside: ["ovid box examples/gobby/grid.json --new"],
+      beside: ["ovid box examples/gobby/grid.json"],
     },
   },
   async run(call) {

@@ -24,7 +24,7 @@ It needs the right to control. Exit code 1 if some agent may still be held; then
   examples: {
     "ovid release examples/shop/grid.json": {
       doc: "Lets the activities run, if a restore holds them",
-      beside: ["ovid box examples/shop/grid.json --new"],
+      beside: ["ovid box examples/shop/grid.json"],
     },
   },
   async run(call) {

@@ -15,7 +15,7 @@ export const command: Command = {
   doc:
     `FOLDER is what ovid backup wrote, or a copy of the data of a grid that was stopped. Agents get their data by their names,
 so boxes may have other addresses than before, and agents another number of "boxes". No box may have data yet, on any
-machine. Afterwards start all boxes, without --new. If they are on several machines, run this once, and copy to each
+machine. Afterwards start all boxes. If they are on several machines, run this once, and copy to each
 machine the folders of its boxes. FOLDER must have the data of a majority of each group of replicas, and
 those of each agent without replicas. Exit code 1 if the restored data still have lost rows.
 No activity starts until you run ovid release GRID, so a copy touches nothing real. Work that was pending then runs again.`,
@@ -56,11 +56,8 @@ No activity starts until you run ovid release GRID, so a copy touches nothing re
     const asOf = time === undefined ? "" : ` as of ${time.toISOString()}`;
     const names = [...new Set(agents.map(entryOfData))].sort().join(", ");
     const restored = `restored the data of ${names || "no agent"}${asOf}`;
-    const how = newGroups.length === 0
-      ? "start all boxes, without --new"
-      : `start all boxes with --new, this once: the replicas of ${
-        newGroups.map((name) => JSON.stringify(name)).join(", ")
-      } have no data yet`;
+    const empty = newGroups.map((name) => JSON.stringify(name)).join(", ");
+    const how = `start all boxes${empty === "" ? "" : `; the replicas of ${empty} begin empty`}`;
     for (const warning of warnings) printError(`ovid: ${warning}`);
     print(`${restored}; ${how}`);
     if (held.length > 0) {

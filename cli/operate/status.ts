@@ -90,12 +90,12 @@ DATA is the size of its journal and stores, and FREE is the room that is left on
   examples: {
     "ovid status examples/gobby/grid.json": {
       doc: "Who leads, who is behind, and which links are down",
-      beside: ["ovid box examples/gobby/grid.json --new"],
+      beside: ["ovid box examples/gobby/grid.json"],
       code: [0, 1],
     },
     "ovid status examples/gobby/grid.json 127.0.0.1:5041 --ready --wait 60000": {
       doc: "Waits until a box that was restarted is ready",
-      beside: ["ovid box examples/gobby/grid.json --new"],
+      beside: ["ovid box examples/gobby/grid.json"],
     },
   },
   async run(call) {

@@ -78,9 +78,8 @@ function memberlessGroupsIn(answers: readonly StatusAnswer[]): Words[] {
   const hasNoMember = (reports: typeof all) =>
     reports.some(({ findings }) => findings.member === false) &&
     reports.every(({ findings }) => findings.leader === undefined);
-  const advice =
-    "stop all boxes and start them with --new, which keeps all data; otherwise restore a backup";
-  if (hasNoMember(all)) return [[`no replica belongs to a group: if the grid is new, ${advice}`]];
+  const advice = 'restore a backup, or see "Begin empty" in docs/reference/recovery.md';
+  if (hasNoMember(all)) return [[`no replica belongs to a group: ${advice}`]];
   const groups = Map.groupBy(all, ({ agent }) => replicaPartOf(agent)?.group);
   return [...groups].flatMap(([agent, reports]) =>
     agent !== undefined && hasNoMember(reports)

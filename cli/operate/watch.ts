@@ -50,7 +50,7 @@ this command. Such a box ends together with this command.`,
     "ovid watch examples/survivor/grid.json --control": {
       doc: "Kill the leader of a replicated counter",
       serves: "http://",
-      beside: ["ovid box examples/survivor/grid.json --new"],
+      beside: ["ovid box examples/survivor/grid.json"],
     },
   },
   async run(call) {

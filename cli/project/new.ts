@@ -13,6 +13,8 @@ import {
 } from "../shell/command.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { isReserved } from "../../core/grid/gateway.ts";
+import { namedAfter } from "../../admin/folders.ts";
+import { forgetStarts } from "../../admin/start/started_grids.ts";
 import { exists, foldersAbove } from "../../box/if_there.ts";
 import { isBuilt, jsonWord } from "../../box/system.ts";
 import { gridSchema } from "../../core/config/schema.ts";
@@ -128,6 +130,7 @@ async function newAgent(name: string, call: ParsedArguments): Promise<string[]> 
   if (there !== "") throw new UsageError(`Cannot write agent ${name}: ${there} is there already`);
   const files = [...own, ...sharedFiles(config === undefined).filter(isMissing)];
   await writeFiles(folder, files);
+  forgetStarts(namedAfter(join(folder, `${name}.json`)));
   const { message, boxFlags } = template;
   const place = into === "." ? "" : `${into.replace(/\/$/, "")}/`;
   return [
@@ -261,6 +264,7 @@ async function newLab(name: string, call: ParsedArguments): Promise<string[]> {
   const folder = isAbsolute(name) ? name : join(call.value("into") ?? ".", name);
   const ofAgents = call.has("agents");
   const files = await writeLab(folder, ofAgents ? agentLab : serverLab);
+  forgetStarts(folder);
   const word = shellWord(folder);
   const next = ofAgents
     ? [

@@ -1,6 +1,7 @@
 // `ovid new service`: writes a project with a service, or with --add only the service. The flag
 // alone decides: a package.json nearby may be that of a workspace, which is to get a new member.
 
+import { forgetStarts } from "../../admin/start/started_grids.ts";
 import { join, relative, resolve } from "@std/path";
 import { exists, isFile, namesIn } from "../../box/if_there.ts";
 import { shellWord } from "../../core/text/wording.ts";
@@ -22,6 +23,7 @@ export async function newProject(name: string, folder: string): Promise<string[]
   }
   const files = [...texts, [VENDORED, await ownArchive()] as const];
   await writeFiles(folder, files);
+  forgetStarts(folder);
   const isElsewhere = relative(Deno.cwd(), folder) !== "";
   return [
     ...files.map(([file]) => `wrote ${join(folder, file)}`),

@@ -74,8 +74,7 @@ export function formatBlocks(): Record<string, string> {
 /** The small files that begin with `ovid NAME VERSION`. */
 const markedFiles = [
   "progress",
-  "heard",
-  "founders",
+  "birth",
   "restored",
   "version",
   "grid",

@@ -9,7 +9,7 @@ import { lineBytesMax } from "../../core/data/lengths.ts";
 import type { Clock } from "../clock.ts";
 import type { Proof } from "../identity.ts";
 import type { PeerKind, SessionLimits } from "./session.ts";
-import type { Listener, Transport } from "../transport.ts";
+import type { Transport } from "../transport.ts";
 import { identifyMs, type WireDialect } from "../wire.ts";
 
 export interface MeshLimits extends SessionLimits {
@@ -103,8 +103,6 @@ export interface MeshOptions {
   /** The address of a box. Called before every dial, and for `self` at the start. */
   addressOf(box: BoxId): string;
   readonly transport: Transport;
-  /** An open listener at the address of `self`. Default: the mesh opens that port. */
-  readonly listener?: Listener | undefined;
   /** Sends one heartbeat to all peers at once, if the transport can do that. */
   readonly beat?: (() => void) | undefined;
   /** A second listener, for clients only, if programs outside the grid cannot use `transport`. */

@@ -28,15 +28,11 @@ function makeDescriptionSchema() {
       .optional(),
     /** The name of the restore that its data come from; empty for none. */
     origin: name,
-    /**
-     * Its last start on an empty disk, with the agents that began without data, and the replicas that have founded their
-     * groups on that disk. Null if it knows of none.
-     */
+    /** Its last start on an empty disk, with the agents that began without data. Null if it knows of none. */
     emptyStart: z.object({
       id: name,
       at: z.number(),
       agents: z.array(name),
-      founders: z.array(name),
     }).nullable(),
     /** The box's agents whose data went with an earlier disk, until an operator accepts that. */
     lost: z.array(name),

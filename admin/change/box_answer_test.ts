@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { a, counterOn, written } from "../../tests/rigs/change.ts";
-import { isOfOwnGrid } from "./testimony.ts";
+import { isOfOwnGrid } from "./box_answer.ts";
 
 const runs = { grid: written({ till: counterOn({ box: a }) }).grid, fingerprint: "mine" };
 const young = { id: "own", foundedAt: 2, aliases: [] };

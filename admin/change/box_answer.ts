@@ -1,5 +1,7 @@
 // What one box says of its grid to another, and whether that counts for the box that hears it.
 
+import { z } from "zod";
+import type { EmptyDisk } from "../../agents/birth.ts";
 import { descendsFrom } from "../../agents/config_agent/starting.ts";
 import type { ChangeProgress, GridVersion } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -12,8 +14,10 @@ import { readReport, textsIn } from "./lost_data.ts";
 
 /** What a box says of its grid in every hello to another box. */
 export type GridClaim = GridId & {
-  /** Whether it has ever been linked to all boxes of its grid. Until then, its id may be one of several. */
+  /** Whether it has ever been linked to all boxes of its grid. */
   readonly hasMet: boolean;
+  /** Whether its id is that of the grid's birth. */
+  readonly isBorn: boolean;
   readonly number: number;
   readonly fingerprint: string;
 };
@@ -35,7 +39,7 @@ export type Account = GridClaim & {
 };
 
 /** What another box has said, as in its hello. */
-export interface Testimony {
+export interface BoxAnswer {
   readonly box: BoxId;
   readonly progress?: ChangeProgress | undefined;
   /** Whether its grid has the box that asks; undefined if that is not known. */
@@ -46,7 +50,18 @@ export interface Testimony {
   readonly reached?: Reached | undefined;
   /** The grid that the box runs; undefined if it stands by, or has no grid file. */
   readonly grid?: Account | undefined;
+  /** The id of the grid that it runs, also without a grid file. */
+  readonly gridId?: string | undefined;
+  /** Set if it waits with an empty disk. */
+  readonly empty?: EmptyDisk | undefined;
 }
+
+export const rosterSchema: z.ZodType<Record<string, string>> = z.record(z.string(), z.string());
+
+const emptySchema = z.object({ disk: z.string(), roster: rosterSchema.exactOptional() });
+
+/** Whether a box's id is final. One that has taken no part in a birth may have drawn one of several. */
+export const isSettled = ({ isBorn, hasMet }: GridClaim): boolean => isBorn || hasMet;
 
 /** How many names an account has. */
 const namesMax = 100;
@@ -58,20 +73,21 @@ export function namesIn(agents: Iterable<string>): string[] {
 
 /** Reads the field `grid` of a hello. */
 export function readClaim(json: unknown): GridClaim | undefined {
-  const { hasMet, number, fingerprint } = fieldsOf(json);
+  const { hasMet, isBorn, number, fingerprint } = fieldsOf(json);
   const id = readGridId(json);
   if (id === undefined || typeof number !== "number") return undefined;
   return {
     ...id,
     hasMet: hasMet === true,
+    isBorn: isBorn === true,
     number,
     fingerprint: String(fingerprint),
   };
 }
 
 /** Reads the hello of a box that was asked. */
-export function testimonyOf(box: BoxId, hello: unknown): Testimony {
-  const { progress, expects, restored, grid } = fieldsOf(hello);
+export function readAnswer(box: BoxId, hello: unknown): BoxAnswer {
+  const { progress, expects, restored, grid, gridId, empty } = fieldsOf(hello);
   const { knows, names, left, stored, yourDisk, version } = fieldsOf(grid);
   const claim = readClaim(grid);
   return {
@@ -79,6 +95,8 @@ export function testimonyOf(box: BoxId, hello: unknown): Testimony {
     progress: progress as ChangeProgress | undefined,
     expects: typeof expects === "boolean" ? expects : undefined,
     restored: typeof restored === "string" ? restored : undefined,
+    gridId: typeof gridId === "string" ? gridId : claim?.id,
+    empty: emptySchema.safeParse(empty).data,
     grid: claim && {
       ...claim,
       knows: knows === true,
@@ -92,12 +110,8 @@ export function testimonyOf(box: BoxId, hello: unknown): Testimony {
 }
 
 /** The version that a box runs, if it has sent that. */
-export const versionIn = ({ grid, progress }: Testimony): GridVersion | undefined =>
+export const versionIn = ({ grid, progress }: BoxAnswer): GridVersion | undefined =>
   grid && (grid.version ?? progress?.change.to);
-
-/** Whether a box has drawn its id while the grid of another one had one already, and had this box. */
-export const isLatecomer = (own: GridId, other: Account): boolean =>
-  own.id !== other.id && own.foundedAt > other.foundedAt && other.knows;
 
 /**
  * Whether another box speaks of the grid of this one. An address proves nothing, since it may be a slip of the finger.
@@ -106,14 +120,13 @@ export const isLatecomer = (own: GridId, other: Account): boolean =>
  * @param runs What this box runs, or is about to.
  */
 export function isOfOwnGrid(
-  { grid: other, progress }: Testimony,
+  { grid: other, progress }: BoxAnswer,
   own: GridRecord | undefined,
   runs: { readonly grid: Grid; readonly fingerprint: string },
 ): boolean {
   if (other === undefined || (own !== undefined && isSameGrid(own, other))) return true;
-  const hasRun = other.fingerprint === runs.fingerprint ||
-    (progress !== undefined && descendsFrom(progress, runs.fingerprint));
-  // With an empty disk and an old file, a box may have taken itself for the whole grid.
-  if (own?.met !== undefined) return hasRun && isLatecomer(own, other);
-  return hasRun || namesIn(runs.grid.agents.keys()).some((name) => other.names.includes(name));
+  if (own?.met !== undefined || (own?.isBorn === true && isSettled(other))) return false;
+  return other.fingerprint === runs.fingerprint ||
+    (progress !== undefined && descendsFrom(progress, runs.fingerprint)) ||
+    namesIn(runs.grid.agents.keys()).some((name) => other.names.includes(name));
 }

@@ -1,0 +1,57 @@
+// The grids that have run on this machine, by the paths of their default data folders. The very
+// first start of a loopback grid needs no flag, and only something outside the project can tell it
+// from a start after a deploy has replaced that project. Each path is an empty file in a tree below
+// the user's state folder.
+
+import { basename, dirname, join, resolve } from "@std/path";
+import { exists, foldersAbove, isFolder, isLink, namesIn } from "../../box/if_there.ts";
+import { makeFolderDurably, replaceFile } from "../../box/journal/replace_file.ts";
+import { ownerOnly } from "../../box/owner_only.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { gridFolder, namedAfter, realOf, stateFolder } from "../folders.ts";
+
+/** The place of an absolute path in the tree. A path of Windows has a colon. */
+const entryOf = (path: string): string => join(stateFolder(), "grids", path.replace(":", ""));
+
+/** A grid file behind a link `current`, or one that was applied, has a second default folder. */
+export const homesOf = (gridFile: string): string[] => [namedAfter(gridFile), gridFolder(gridFile)];
+
+/** Whether a grid has run with one of these default folders, whichever folder it was given. */
+export function hasStarted(homes: readonly string[]): boolean {
+  return unlessThrown(() => homes.some((home) => exists(entryOf(home)))) ?? false;
+}
+
+/** Whether the machine knows that no grid has run with these default folders. Without a writable home, it cannot. */
+export function isVeryFirstStart(homes: readonly string[]): boolean {
+  return unlessThrown(() => {
+    makeFolderDurably(entryOf(""), { mode: ownerOnly.folder });
+    Deno.removeSync(Deno.makeTempFileSync({ dir: entryOf("") }));
+    return !hasStarted(homes) && orphanAbove(homes) === undefined;
+  }) ?? false;
+}
+
+/** The folder of a grid that has run beside these or further up, and whose file was moved or renamed since. */
+export function orphanAbove([home = ""]: readonly string[]): string | undefined {
+  const folders = foldersAbove(dirname(home)).map((each) => join(each, ".ovid"));
+  const hasFile = (each: string) => exists(join(dirname(dirname(each)), `${basename(each)}.json`));
+  return folders
+    .flatMap((folder) =>
+      (unlessThrown(() => namesIn(entryOf(folder))) ?? []).map((name) => join(folder, name))
+    )
+    .find((each) => each !== home && isFolder(each) && !isLink(each) && !hasFile(each));
+}
+
+/** A box must also run for a user without a writable home. */
+export function rememberStart(homes: readonly string[]): void {
+  unlessThrown(() => {
+    for (const entry of homes.map(entryOf).filter((each) => !exists(each))) {
+      makeFolderDurably(dirname(entry), { mode: ownerOnly.folder });
+      replaceFile(entry, "");
+    }
+  });
+}
+
+/** Forgets the grid with this default folder, or all grids in this folder. */
+export function forgetStarts(folder: string): void {
+  unlessThrown(() => Deno.removeSync(entryOf(realOf(resolve(folder))), { recursive: true }));
+}

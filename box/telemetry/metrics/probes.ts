@@ -1,0 +1,15 @@
+// Answers a supervisor's probes for a process that runs no box.
+
+import { parseAddress } from "../../../transport/address.ts";
+import { readyPath, validateScraper } from "./port.ts";
+
+/** Has no metrics, and passes each probe, except that of readiness unless `isReady`. */
+export function serveProbes(address: string, isReady: boolean): AsyncDisposable {
+  const place = parseAddress(address);
+  return Deno.serve({ ...place, onListen() {} }, ({ url, headers }) => {
+    const request = { path: new URL(url).pathname, headers: Object.fromEntries(headers) };
+    const foreign = validateScraper(request, place);
+    if (foreign !== undefined) return new Response(foreign, { status: 403 });
+    return new Response("", { status: request.path === readyPath && !isReady ? 503 : 200 });
+  });
+}
