@@ -5,7 +5,7 @@ import { command } from "./export.ts";
 Deno.test("ovid export: alerts take no grid and no flag of one, and the others need a grid", async () => {
   const errors = {
     "alerts grid.json": "Cannot use a grid with alerts",
-    "alerts --new": "Cannot use --new with alerts",
+    "alerts --change": "Cannot use --change with alerts",
     "alerts --image shop": "Cannot use --image with alerts",
     "compose": "Cannot export compose without a grid",
     "alert": "alerts",

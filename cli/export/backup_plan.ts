@@ -60,11 +60,9 @@ function folderOfUnit(call: ParsedArguments): string {
       "Cannot write the backup's unit without --backup-folder FOLDER; name one on another disk than the boxes' data",
     );
   }
-  if (call.has("new") || call.value("out")?.endsWith("@.service")) {
+  if (call.value("out")?.endsWith("@.service")) {
     throw new UsageError(
-      `Cannot use --backup-every with ${
-        call.has("new") ? "--new" : "--out NAME@.service"
-      }, which is for the boxes' unit; ` +
+      "Cannot use --backup-every with --out NAME@.service, which is for the boxes' unit; " +
         "the backup has a unit of its own, so export once for each",
     );
   }

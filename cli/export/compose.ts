@@ -13,6 +13,7 @@ import {
   containerPathMapper,
   type ExportedGrid,
   gatewayPorts,
+  initHint,
   isEveryAddress,
   metricsFlag,
   portOf,
@@ -26,7 +27,6 @@ import { namesByBox } from "./volumes.ts";
 import { cacheFolder } from "../../box/plugins/deno_cache.ts";
 import { fileNameOf } from "../../admin/folders.ts";
 import { clientDefault } from "../../admin/keys/security.ts";
-import { newFlags, newHints } from "../box/new_until.ts";
 
 /**
  * The text of a compose file.
@@ -38,7 +38,7 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
     grid,
     image,
     project,
-    newUntil,
+    needsInit,
     terminals,
     files,
     volumes,
@@ -85,14 +85,14 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
     networks: ["grid"],
     init: true,
   };
-  const apply = {
+  const serviceFor = (command: string) => ({
     ...common,
     // The profile keeps `docker compose up` from starting this service.
-    profiles: ["apply"],
+    profiles: [command],
     // `docker compose run` appends its further arguments, such as --yes, to the entrypoint.
-    entrypoint: ["ovid", "apply", file, ...reach],
+    entrypoint: ["ovid", command, file, ...reach],
     ...client,
-  };
+  });
   const services = grid.boxes.map((box) => {
     const hasTerminal = terminals.some((id) => grid.agents.get(id)?.box === box);
     return [names.get(box) ?? "", {
@@ -106,7 +106,6 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
         metricsFlag(grid),
         ...attachFlag(deployment, box),
         ...hostFlagsOf(deployment, box),
-        ...newFlags(newUntil),
         ...running?.includes(box) === false ? ["--join"] : [],
       ],
       environment: { [ownDataVariable]: "true", ...cache },
@@ -136,7 +135,8 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
     name: deployment.name,
     services: {
       ...Object.fromEntries(services),
-      ...running && { apply },
+      ...needsInit && { init: serviceFor("init") },
+      ...running && { apply: serviceFor("apply") },
       ...backup && { backup: backupService(backup, { image, ...client }, file, reach) },
     },
     // With NATS links the network cannot be internal, since the NATS server is outside it.
@@ -189,7 +189,7 @@ function publishedPorts(deployment: ExportedGrid): Map<BoxId, string[]> {
 
 /** The comment at the top: what to do before the first start, and how to use the grid. */
 function headOf(
-  { grid, image, project, newUntil, volumes, running, backup }: ExportedGrid,
+  { grid, image, project, needsInit, volumes, running, backup }: ExportedGrid,
   folder: string,
   file: string,
   flagsOf: (box: BoxId) => string[],
@@ -213,12 +213,14 @@ function headOf(
         mountable(join(folder, relative(dirname(grid.file), project.folder))),
       ]),
     ],
-    ...newHints(newUntil),
     ...privateKeys.length === 0 ? [] : [
       "The containers' user must be able to read the private keys:",
       shellLine(["sudo", "chown", "10001", ...privateKeys.map(mountable)]),
       "After ovid keys --renew, repeat that command, and restart each container.",
     ],
+    ...needsInit
+      ? ["Start the boxes: docker compose up --detach", initHint, "docker compose run --rm init"]
+      : [],
     ...running === undefined ? [changeHint] : [
       "For a change alone. Start the new boxes, and change the grid:",
       "docker compose up --detach --no-recreate",

@@ -85,20 +85,15 @@ Deno.test("composeFile() numbers boxes whose ports are the same, and takes odd n
   assertEquals([first?.image, sourceOf(first)], ["host:5/ovid", "../a:b $$x"]);
 });
 
-Deno.test("composeFile() gives a terminal to one agent of a box, and lets replicas begin if asked", () => {
+Deno.test("composeFile() gives a terminal to one agent of a box", () => {
   const grid = gridOf(["127.0.0.1:5000", "127.0.0.1:5000", "127.0.0.1:5001"]);
   const { services } = compose(grid, {
     terminals: [...grid.agents.keys()].slice(0, 2),
-    newUntil: "2030-01-31T12:00Z",
     folder: "sub",
   });
   const { "box-5000": first, "box-5001": second } = services;
   assertEquals([first?.tty, first?.stdin_open, second?.tty], [true, true, undefined]);
-  assertEquals((first?.command as string[]).slice(-2), [
-    "--attach=0",
-    "--new-until=2030-01-31T12:00Z",
-  ]);
-  assertEquals((second?.command as string[]).slice(-1), ["--new-until=2030-01-31T12:00Z"]);
+  assertEquals((first?.command as string[]).at(-1), "--attach=0");
   assertEquals(sourceOf(second), "./sub");
 });
 

@@ -33,7 +33,7 @@ function deploymentOf(system: System, name: string, plugin = ""): ExportedGrid {
     grid: { ...grid, file, security: { ...security, key: `k/${name}{name}.key` } },
     files: new Map([[file, json], [`${file}.ts`, plugin]]),
     volumes: assignVolumes(system, grid.boxes, new Map()),
-    ...{ terminals: [], image: name, isInsecure: false },
+    ...{ terminals: [], image: name, isInsecure: false, needsInit: true },
   };
 }
 
@@ -124,6 +124,8 @@ slow.test("kubernetesScript() passes any name to its commands as it is", () => {
       assertEquals(run("build"), ["build", "--push", "-t", name, "/srv", ""]);
       const keys = run("secrets").filter((word) => word.startsWith("--from-file=0.key="));
       assertEquals(keys, [`--from-file=0.key=/srv/k/${name}${fileNameOf(box)}.key`]);
+      const init = run("init");
+      assertEquals(init[init.indexOf("ovid") + 2], `/app${name}/${name}`);
       const [, , , , , , command, file, , last] = run("ovid", "work", name);
       assertEquals([command, file, last], ["work", `/app${name}/${name}`, name]);
     }),

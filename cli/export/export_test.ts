@@ -140,7 +140,7 @@ Deno.test("ovid export kubernetes: each version of the files has its own names, 
     assertEquals(paths?.slice(0, 3), mounted.map((path) => path.replace("$(POD)", "g-0")));
     return volumes[0]?.projected?.sources?.[0]?.secret?.name;
   };
-  const first = await names(on(1, 2), "--new");
+  const first = await names(on(1, 2));
   assertEquals(await names(on(1, 2), "--image=other"), first);
   assertNotEquals(await names(on(2)), first);
 });

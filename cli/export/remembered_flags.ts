@@ -1,6 +1,6 @@
 // The flags that an export to containers takes over from the earlier ones of its deployment, so
-// that a forgotten flag stops no backup. `--insecure`, `--new` and `--change` count only for the
-// export that is given them.
+// that a forgotten flag stops no backup. `--insecure` and `--change` count only for the export that
+// is given them.
 
 import type { ParsedArguments } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";

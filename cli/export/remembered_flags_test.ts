@@ -29,9 +29,8 @@ for (const system of ["compose", "kubernetes"]) {
     using plain = project({});
     await assertRejects(() => plain.run(system), BadGridError, "or pass --insecure");
     assertEquals(Array.from(Deno.readDirSync(plain.folder), ({ name }) => name), ["g.json"]);
-    assertStringIncludes(await plain.run(system, "--insecure", "--new"), "--new-until");
+    assertStringIncludes(await plain.run(system, "--insecure"), "--insecure");
     await assertRejects(() => plain.run(system), BadGridError, "or pass --insecure");
-    assert(!(await plain.run(system, "--insecure")).includes("--new-until"));
     plain.write("g.volumes", `flag ${system} g --insecure\n`);
     await assertRejects(() => plain.run(system), UsageError, "g.volumes:1");
   });
@@ -90,7 +89,7 @@ Deno.test("ovid export kubernetes replaces its own script, and no other", async 
   using shop = project();
   const steps = () => shop.read("g-steps.sh").match(/(?<=^ {2})[a-z-]+(?=\)$)/gm);
   await shop.run("kubernetes");
-  assertEquals(steps(), ["build", "secrets", "prune", "ovid", "ovid-in"]);
+  assertEquals(steps(), ["build", "secrets", "init", "prune", "ovid", "ovid-in"]);
   assertEquals(
     new Deno.Command(shop.path("g-steps.sh"), { args: ["change"] }).outputSync().code,
     2,

@@ -1,13 +1,25 @@
 // Writes a grid as systemd units: a template whose instances are the boxes, and a unit for the
 // backup.
 
-import { type BackupPlan, cannotExport, type ExportedGrid, shipHint } from "./deployment.ts";
+import {
+  type BackupPlan,
+  cannotExport,
+  type ExportedGrid,
+  initHint,
+  shipHint,
+} from "./deployment.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { shellLiteral } from "../../core/text/wording.ts";
-import { systemdInstance, systemdPattern, systemdProgram, systemdWord } from "./escape.ts";
+import {
+  comments,
+  shellLine,
+  systemdInstance,
+  systemdPattern,
+  systemdProgram,
+  systemdWord,
+} from "./escape.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { selfCommand } from "../shell/self.ts";
-import { newFlags, newHints } from "../box/new_until.ts";
 
 const installHints = [
   "# Once, so that your units run while you are logged out: sudo loginctl enable-linger $USER",
@@ -21,9 +33,9 @@ const installHints = [
 const lastLines = ["SyslogIdentifier=%N", "", "[Install]", "WantedBy=default.target", ""];
 
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
-export function systemdUnit({ name, grid, isInsecure, newUntil }: ExportedGrid): string {
+export function systemdUnit({ name, grid, isInsecure, needsInit }: ExportedGrid): string {
   const access = isInsecure ? ["--insecure"] : grid.security === undefined ? ["--secret"] : [];
-  const flags = [...access, ...newFlags(newUntil)];
+  const init = shellLine(["ovid", "init", grid.file, ...isInsecure ? ["--insecure"] : []]);
   const starts = grid.boxes.map((box) =>
     `# systemctl --user enable --now ${shellLiteral(`${name}@${systemdInstance(box)}.service`)}`
   );
@@ -31,6 +43,7 @@ export function systemdUnit({ name, grid, isInsecure, newUntil }: ExportedGrid):
     "# Made by `ovid export systemd`. Each machine needs the program and the grid at the places in ExecStart.",
     `# Save this there as ~/.config/systemd/user/${name}@.service, and start each box on its own machine:`,
     ...starts,
+    ...needsInit ? [comments([initHint, init]).trimEnd()] : [],
     ...installHints,
     ...access.includes("--secret")
       ? ["# The boxes share a secret. Run commands as their user, and with the same grid file."]
@@ -38,14 +51,13 @@ export function systemdUnit({ name, grid, isInsecure, newUntil }: ExportedGrid):
     "# For Prometheus, add --metrics=HOST:PORT to ExecStart. Each box of a machine needs a port of its own.",
     "# To change the grid: copy the edited file to each machine, start the new boxes as above, and run ovid apply GRID.",
     "# Only when that has ended, stop the boxes that have left: systemctl --user disable --now UNIT",
-    ...newHints(newUntil).map((hint) => `# ${hint}`),
     "[Unit]",
     `Description=Box %I of ${name}`,
     // Restart without limit, for example until the network is up.
     "StartLimitIntervalSec=0",
     "",
     "[Service]",
-    [execStart(["box", grid.file]), "%I", ...flags].join(" "),
+    [execStart(["box", grid.file]), "%I", ...access].join(" "),
     `EnvironmentFile=-${systemdPattern(envFileOf(grid.file))}`,
     "Restart=on-failure",
     "RestartSec=1",

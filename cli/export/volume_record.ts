@@ -87,7 +87,7 @@ export function chooseVolumes(
     );
   }
   const known = mergeVolumes(recorded, replaced);
-  if (known.size === 0 && !call.has("new")) {
+  if (known.size === 0) {
     printError(
       "ovid: if an earlier export of this grid runs, and had other boxes, name it with --from, so that each box keeps its volume",
     );

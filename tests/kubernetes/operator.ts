@@ -71,6 +71,12 @@ export class Operator {
     return code;
   }
 
+  /** All code blocks below a heading, as one script. */
+  allBlocks(heading: string): string {
+    const count = this.#blocks.get(heading)?.length ?? 1;
+    return Array.from({ length: count }, (_, index) => this.block(heading, index)).join("");
+  }
+
   /** Runs commands until one fails, and returns what they have printed. The log "operator" has them all. */
   run(commands: string): Promise<string> {
     const log = resolve("logs/operator");

@@ -47,8 +47,7 @@ async function play(rig: Rig, name: string, step: (rig: Rig) => Promise<void>): 
 
 async function manual(rig: Rig): Promise<void> {
   await steps.enforceRestricted(rig);
-  await play(rig, "first deploy", steps.startWithNew);
-  await play(rig, "removing --new", steps.removeNew);
+  await play(rig, "first deploy", steps.deployFirst);
   await play(rig, "an operator's commands", steps.runCommands);
   await play(rig, "shipping the backup", steps.shipBackup);
   await play(rig, "bad deploy and rollback", steps.rollBackBadDeploy);
@@ -59,28 +58,29 @@ async function manual(rig: Rig): Promise<void> {
   await play(rig, "restart without the old box", steps.finishChange);
   await play(rig, "restore", steps.restore);
   const unplayed = rig.operator.unreadHeadings;
-  assertEquals(unplayed, [steps.forgottenNewHeading], "each block of the page has a step");
+  assertEquals(unplayed, [steps.failedStartHeading], "each block of the page has a step");
 }
 
 async function upgrade(rig: Rig): Promise<void> {
   const { operator } = rig;
   await steps.enforceRestricted(rig);
   operator.install(Deno.env.get("OLD_SOURCES"));
-  await play(rig, `first deploy of ${latestRelease}`, steps.startWithNew);
-  await play(rig, "removing --new", steps.removeNew);
+  await play(rig, `first deploy of ${latestRelease}`, steps.deployFirst);
   operator.install();
   await play(rig, `upgrade from ${latestRelease}`, steps.deploy);
 }
 
-async function forgottenNew(rig: Rig): Promise<void> {
+async function birth(rig: Rig): Promise<void> {
   await steps.enforceRestricted(rig);
-  await play(rig, "first deploy without --new", steps.startWithoutNew);
-  await play(rig, "lost volume with --new", steps.loseVolume);
-  await play(rig, "removing --new", steps.removeNew);
+  await play(rig, "first deploy with a bad image", steps.mendFirstDeploy);
+  await play(rig, "second init", steps.repeatInit);
+  await play(rig, "lost volume", steps.loseVolume);
+  await steps.loseAllVolumes(rig);
+  rig.print("all volumes lost: the boxes wait");
 }
 
 export const parts: Readonly<Record<string, (rig: Rig) => Promise<void>>> = {
   manual,
   upgrade,
-  "forgotten-new": forgottenNew,
+  birth,
 };

@@ -1,6 +1,6 @@
 // The steps of docs/operations/kubernetes.md. Each plays the page's commands, and checks what the page says of them.
 
-import { assertEquals, assertNotEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertNotEquals, assertNotMatch, assertRejects } from "@std/assert";
 import { join, resolve } from "@std/path";
 import { chainsIn } from "../../admin/backup/pieces.ts";
 import { pointsOf } from "../../admin/backup/points.ts";
@@ -19,7 +19,9 @@ export interface Rig {
   readonly print: (line: string) => void;
 }
 
-export const forgottenNewHeading = "If you forgot `--new`";
+export const failedStartHeading = "If the pods do not start";
+
+const firstHeading = "Deploy for the first time";
 
 const waitMsMax = 300_000;
 
@@ -29,22 +31,57 @@ export async function enforceRestricted({ operator }: Rig): Promise<void> {
   );
 }
 
-export async function startWithNew({ operator, writer }: Rig): Promise<void> {
-  await operator.run(operator.block("Deploy for the first time"));
+export async function deployFirst({ operator, writer }: Rig): Promise<void> {
+  await operator.run(operator.allBlocks(firstHeading));
   await writer.start(JSON.parse(operator.block("Connect")));
 }
 
-/** Forgets the flag, waits until the grid reports that, and does what the page says. */
-export async function startWithoutNew(rig: Rig): Promise<void> {
-  const { operator } = rig;
-  const first = edited(operator.block("Deploy for the first time"), " --new", "");
-  await operator.run(first.slice(0, first.indexOf("kubectl rollout status")));
-  await eventually("ovid status reports the mistake", async () => {
-    const output = await operator.run(`${operator.ovid} status || true`);
-    return output.includes("no replica belongs to a group");
+/** A line that keeps an agent's file from loading in a pod. */
+const failure =
+  'if (Reflect.get(globalThis, "process").env.POD) throw new Error("A bad release");\n';
+
+async function awaitFailures({ api }: Rig, name: string): Promise<void> {
+  await eventually(`the pod ${name} keeps failing`, async () => {
+    const pod = (await api.list("pods")).find(({ metadata }) => metadata?.name === name);
+    return pod?.status?.containerStatuses?.some(({ restartCount }) => restartCount >= 2);
   }, waitMsMax);
-  await operator.run(operator.block(forgottenNewHeading));
-  await startWithNew(rig);
+}
+
+/** Waits until the boxes ask for `ovid init`, and checks that each is live, but not ready. */
+async function assertWaiting({ operator }: Rig): Promise<void> {
+  for (const pod of ["shop-0", "shop-1", "shop-2"]) {
+    await eventually(`${pod} waits for ovid init`, async () => {
+      const output = await operator.run(`${operator.ovid}-in ${pod} status || true`);
+      return output.includes("ovid init");
+    }, waitMsMax);
+    const passes = async (path: string) => {
+      const answer = await fetch(`http://${pod}.shop:9464${path}`);
+      await answer.text();
+      return answer.ok;
+    };
+    assertEquals([await passes("/live"), await passes("/ready")], [true, false], pod);
+  }
+}
+
+/** The first image cannot start. The pods of the second one wait for the step `init`. */
+export async function mendFirstDeploy(rig: Rig): Promise<void> {
+  const { operator, writer } = rig;
+  const [start = "", end = ""] = operator.block(firstHeading).split(/(?=^\S+ init$)/m);
+  const code = operator.read("ledger.ts");
+  operator.write("ledger.ts", code + failure);
+  await operator.run(start);
+  await awaitFailures(rig, "shop-0");
+  operator.write("ledger.ts", code);
+  await operator.run(start + operator.block(failedStartHeading));
+  await assertWaiting(rig);
+  await operator.run(end);
+  await writer.start(JSON.parse(operator.block("Connect")));
+}
+
+export async function repeatInit({ operator }: Rig): Promise<void> {
+  await assertRejects(() => operator.run("./shop-steps.sh init"), Error, "born");
+  const left = await operator.run("kubectl get pods,secrets -o name");
+  assertNotMatch(left, /shop-(init|client)/, "the step removes its pod and the client's key");
 }
 
 export async function loseVolume({ operator }: Rig): Promise<void> {
@@ -55,8 +92,11 @@ export async function loseVolume({ operator }: Rig): Promise<void> {
     kubectl rollout status statefulset/shop --timeout=5m`);
 }
 
-export async function removeNew({ operator }: Rig): Promise<void> {
-  await operator.run(operator.block("Deploy for the first time", 1));
+export async function loseAllVolumes(rig: Rig): Promise<void> {
+  await rig.operator.run(`${rig.operator.block("Restore", 3)}
+    rm -r "$CLUSTER"/claims/data-shop-[0-2]
+    kubectl apply -f shop.yaml`);
+  await assertWaiting(rig);
 }
 
 /** Without --wait, `ovid status` fails on a machine that is too busy to connect within a second. */
@@ -76,19 +116,15 @@ export async function deploy({ operator }: Rig): Promise<void> {
 }
 
 /** The bad release also renames the agent's file, so the old image cannot start with the new grid file. */
-export async function rollBackBadDeploy({ api, operator, writer }: Rig): Promise<void> {
+export async function rollBackBadDeploy(rig: Rig): Promise<void> {
+  const { operator, writer } = rig;
   const grid = operator.read("grid.json");
-  const failure =
-    'if (Reflect.get(globalThis, "process").env.POD) throw new Error("A bad release");';
-  operator.write("bad.ts", `${operator.read("ledger.ts")}${failure}\n`);
+  operator.write("bad.ts", operator.read("ledger.ts") + failure);
   operator.write("grid.json", edited(grid, "./ledger.ts", "./bad.ts"));
   const [check = "", ...rest] = operator.block("Deploy new code").trimEnd().split("\n");
   // The last command would wait for ten minutes.
   await operator.run([check, ...rest.slice(0, -1)].join("\n"));
-  await eventually("the new pod keeps failing", async () => {
-    const pod = (await api.list("pods")).find(({ metadata }) => metadata?.name === "shop-2");
-    return pod?.status?.containerStatuses?.some(({ restartCount }) => restartCount >= 2);
-  }, waitMsMax);
+  await awaitFailures(rig, "shop-2");
   await assertRejects(() => operator.run(check), Error, "timed out");
   await writer.load.goesOn("while the rollout is stuck");
   await operator.run(operator.block("Roll back"));

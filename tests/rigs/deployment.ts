@@ -19,5 +19,5 @@ export const deployment: ExportedGrid = {
   grid,
   files: new Map([[file, "{}"]]),
   volumes: assignVolumes("compose", grid.boxes, new Map()),
-  ...{ terminals: [], image: "ovid", newUntil: "2030-01-31T12:00Z", isInsecure: false },
+  ...{ terminals: [], image: "ovid", needsInit: true, isInsecure: false },
 };

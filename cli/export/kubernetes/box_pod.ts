@@ -11,7 +11,6 @@ import type { PodAccess } from "./client_pods.ts";
 import type { PodKeys } from "./keys.ts";
 import { boxPort, environmentOf, podCount, securityContext } from "./objects.ts";
 import { productionFields, spreadFields } from "./production.ts";
-import { newFlags } from "../../box/new_until.ts";
 
 export function boxPod(deployment: ExportedGrid, access: PodAccess, keys: PodKeys): PodSpec {
   const { name, files } = access;
@@ -58,7 +57,7 @@ function probe(path: string, periodSeconds: number): Probe {
  * line and the idle boxes from an earlier export's script.
  */
 function scriptOf(deployment: ExportedGrid, { files, reach }: PodAccess): string {
-  const { grid, volumes, newUntil, running } = deployment;
+  const { grid, volumes, running } = deployment;
   const length = Math.max(...volumes.keys().map(Number)) + 1;
   const boxes = Array.from({ length }, (_, number) => volumes.get(`${number}`) ?? "none");
   const present = new Set<string>(grid.boxes);
@@ -69,7 +68,6 @@ function scriptOf(deployment: ExportedGrid, { files, reach }: PodAccess): string
   const flags = [
     "--data=/data",
     '"$metrics"',
-    ...newFlags(newUntil),
     ...running === undefined ? [] : ["--join"],
     `${shellLine(reach)},"$1=${host}:${boxPort}"`,
   ];

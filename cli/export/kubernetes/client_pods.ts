@@ -1,11 +1,13 @@
-// The pods that run a command for the grid: the backup, and `ovid apply`.
+// The pods that run a command for the grid: the backup, `ovid init` and `ovid apply`.
 
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { Container, Pod, PodSpec } from "kubernetes-types/core";
-import { backupProgram, type ExportedGrid } from "../deployment.ts";
+import { shellLiteral } from "../../../core/text/wording.ts";
+import { backupProgram, type ExportedGrid, initHint } from "../deployment.ts";
 import { kubernetesWord, shellLine } from "../escape.ts";
 import type { CarriedFiles } from "./grid_files.ts";
 import { clientKeys } from "./keys.ts";
+import { clientLabel } from "./network_policy.ts";
 import { environmentOf, labelsOf, securityContext, statefulSetOf } from "./objects.ts";
 import { productionFields } from "./production.ts";
 import type { ScriptSubcommand } from "./steps_script.ts";
@@ -22,6 +24,9 @@ export interface PodAccess {
  * signals without a handler.
  */
 const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
+
+/** How long `ovid init` waits for the boxes, which may still need their volumes and the image. */
+const initMs = 600_000;
 
 /**
  * A pod with the boxes' files and the client's certificate, and the command that puts the
@@ -86,37 +91,84 @@ export function backupSetOf(
   };
 }
 
+/** An idle pod in which the user runs a command of Ovid with the client's certificate. */
+interface CommandPod {
+  readonly pod: Pod;
+  readonly name: string;
+  /** The commands that make its Secret, wait for it, and delete both. */
+  readonly secrets: string[];
+  readonly wait: string;
+  readonly remove: string;
+}
+
+function commandPodOf(
+  deployment: ExportedGrid,
+  access: PodAccess,
+  command: string,
+  moreLabels: Readonly<Record<string, string>> = {},
+): CommandPod {
+  const { name, files: { hash } } = access;
+  const { grid, image } = deployment;
+  // The volumes of a pod cannot change, so each version of the files has a pod of its own.
+  const own = `${name}-${command}-${hash}`;
+  const secretName = `${name}-client`;
+  const { spec, secrets } = clientPodOf(deployment, access, secretName, {
+    name: command,
+    image,
+    ...productionFields(deployment, "command"),
+    command: ["sh", "-c", idleScript],
+    envFrom: environmentOf(name),
+  });
+  // The pod has labels of its own, or the boxes' Service and disruption budget would count it.
+  const labels = { ...labelsOf(`ovid-${command}`, name), ...moreLabels };
+  return {
+    pod: { apiVersion: "v1", kind: "Pod", metadata: { name: own, labels }, spec },
+    name: own,
+    secrets,
+    wait: `kubectl wait --for=condition=Ready --timeout=5m pod/${own}`,
+    remove: `kubectl delete pod/${own}${grid.security ? ` secret/${secretName}` : ""}`,
+  };
+}
+
+/**
+ * How to run `ovid init`, if the grid needs it. The certificate of a box may not control, so the
+ * step has a pod of its own. The manifest lacks that pod, or each deploy would create it again.
+ */
+export function initStepOf(
+  deployment: ExportedGrid,
+  access: PodAccess,
+): Omit<Instructions, "secrets"> {
+  if (!deployment.needsInit) return { hints: [], steps: [] };
+  const label = { [clientLabel(access.name)]: "true" };
+  const { pod, name, secrets, wait, remove } = commandPodOf(deployment, access, "init", label);
+  const init = ["ovid", "init", access.files.gridFile, `--timeout=${initMs}`, ...access.reach];
+  const commands = [
+    ...secrets,
+    `${shellLine(["printf", "%s", JSON.stringify(pod)])} | kubectl apply -f -`,
+    wait,
+    shellLine(["kubectl", "exec", name, "--", ...init]),
+  ];
+  return {
+    hints: ["Apply this file.", initHint, ...commands, remove],
+    steps: [{
+      name: "init",
+      doc: "Let a new grid begin, with ovid init; only after the very first apply",
+      commands: [`trap ${shellLiteral(remove)} EXIT`, ...commands],
+    }],
+  };
+}
+
 /** The pod in which `ovid apply` runs, and how to use it. */
 export function applyPodOf(
   deployment: ExportedGrid,
   access: PodAccess,
 ): { pods: Pod[] } & Instructions {
-  const { name, files: { gridFile: file, hash }, reach } = access;
-  const { grid, image } = deployment;
-  // The volumes of a pod cannot change, so each version of the files has a pod of its own.
-  const own = `${name}-apply-${hash}`;
-  const secretName = `${name}-client`;
-  const client = clientPodOf(deployment, access, secretName, {
-    name: "apply",
-    image,
-    ...productionFields(deployment, "apply"),
-    command: ["sh", "-c", idleScript],
-    envFrom: environmentOf(name),
-  });
-  const pod: Pod = {
-    apiVersion: "v1",
-    kind: "Pod",
-    // The pod has labels of its own, or the boxes' Service and disruption budget would count it.
-    metadata: { name: own, labels: labelsOf("ovid-apply", name) },
-    spec: client.spec,
-  };
+  const { pod, name, secrets, wait, remove } = commandPodOf(deployment, access, "apply");
   // Skip the rehearsal, since a pod lacks the modules of the grid's "simulation".
-  const apply = ["ovid", "apply", file, "--rehearse=0", ...reach];
-  const wait = `kubectl wait --for=condition=Ready --timeout=5m pod/${own}`;
-  const run = shellLine(["kubectl", "exec", "-it", own, "--", ...apply]);
-  const remove = `kubectl delete pod/${own}${grid.security ? ` secret/${secretName}` : ""}`;
+  const apply = ["ovid", "apply", access.files.gridFile, "--rehearse=0", ...access.reach];
+  const run = shellLine(["kubectl", "exec", "-it", name, "--", ...apply]);
   const hints = [
-    ...secretHints(client.secrets),
+    ...secretHints(secrets),
     "For a change alone. Apply this file, which starts the new boxes, and change the grid:",
     wait,
     run,
@@ -132,5 +184,5 @@ export function applyPodOf(
     },
     { name: "end-change", doc: "Delete the pod of ovid apply", commands: [remove] },
   ];
-  return { pods: [pod], secrets: client.secrets, hints, steps };
+  return { pods: [pod], secrets, hints, steps };
 }

@@ -17,7 +17,7 @@ import {
 import { comments, shellLine, yaml } from "../escape.ts";
 import { applyWarnings } from "./apply_limit.ts";
 import { boxPod } from "./box_pod.ts";
-import { applyPodOf, backupSetOf, type PodAccess } from "./client_pods.ts";
+import { applyPodOf, backupSetOf, initStepOf, type PodAccess } from "./client_pods.ts";
 import { publishGateways } from "./gateway_services.ts";
 import { carryFiles } from "./grid_files.ts";
 import { boxKeys } from "./keys.ts";
@@ -33,7 +33,6 @@ import {
 } from "./objects.ts";
 import { nodesHint } from "./production.ts";
 import { type ScriptSubcommand, stepsScript } from "./steps_script.ts";
-import { newHints } from "../../box/new_until.ts";
 
 /**
  * The text of a manifest for `kubectl apply`.
@@ -46,8 +45,8 @@ export function kubernetesManifest(
   deployment: ExportedGrid,
   warn?: (warning: string) => void,
 ): string {
-  const { name, grid, newUntil, sizes = sizesDefault } = deployment;
-  const { metadata, access, keys, partition, change, backup } = partsOf(deployment);
+  const { name, grid, sizes = sizesDefault } = deployment;
+  const { metadata, access, keys, partition, change, backup, init } = partsOf(deployment);
   const { labels } = metadata;
   const { files, reach } = access;
   const service: Service = {
@@ -93,9 +92,9 @@ export function kubernetesManifest(
       ]
       : keys.commands.map((command) => `First: ${command}`),
     ...tooLong.map((warning) => `Note: ${warning}.`),
-    ...newHints(newUntil),
     ...backup.hints,
-    ...newUntil !== undefined || partition !== undefined ? [] : updateSteps(deployment, access),
+    ...init.hints,
+    ...partition !== undefined ? [] : updateSteps(deployment, access),
     ...change.hints,
     ...gateways.hints,
     `${does}:`,
@@ -105,7 +104,7 @@ export function kubernetesManifest(
 
 /** The text of the script that goes with the manifest. */
 export function kubernetesScript(deployment: ExportedGrid): string {
-  const { access, keys, partition, change, backup } = partsOf(deployment);
+  const { access, keys, partition, change, backup, init } = partsOf(deployment);
   const envFile = shellLiteral(envFileOf(deployment.grid.file));
   const build = buildCommand(deployment) ??
     "echo 'The pods run the image of Ovid, so there is nothing to build.'";
@@ -124,6 +123,7 @@ export function kubernetesScript(deployment: ExportedGrid): string {
   return stepsScript([
     { name: "build", doc: "Build and push the image", commands: [build] },
     { name: "secrets", doc: "Make or update the Secrets of .env and the keys", commands: secrets },
+    ...init.steps,
     // During a change, the running boxes still mount the files of an earlier export.
     ...partition === undefined ? [prune] : change.steps,
     ...commandSteps(deployment, access),
@@ -141,7 +141,8 @@ function partsOf(deployment: ExportedGrid) {
     ? { pods: [], secrets: [], hints: [changeHint], steps: [] }
     : applyPodOf(deployment, access);
   const backup = backupSetOf(deployment, access, sizes.backup);
-  return { metadata, access, keys: boxKeys(deployment, name), partition, change, backup };
+  const init = initStepOf(deployment, access);
+  return { metadata, access, keys: boxKeys(deployment, name), partition, change, backup, init };
 }
 
 /** The steps that run a command of Ovid in a pod. Only the backup's certificate may control. */

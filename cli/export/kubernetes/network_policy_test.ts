@@ -31,9 +31,14 @@ function shop(agents: object): ExportedGrid {
  * Kubernetes.
  */
 function clusterOf(deployment: ExportedGrid) {
-  const objects = kubernetesManifest(deployment).split("\n---\n")
+  const manifest = kubernetesManifest(deployment);
+  const initPods: Pod[] = Array.from(
+    manifest.matchAll(/'({.*})'/g),
+    ([, pod = ""]) => JSON.parse(pod),
+  );
+  const objects = manifest.split("\n---\n")
     .map((text) => parse(text) as NetworkPolicy | StatefulSet | Pod);
-  const pods = objects.flatMap((each) =>
+  const pods = [...objects, ...initPods].flatMap((each) =>
     each.kind === "StatefulSet" ? [each.spec?.template] : each.kind === "Pod" ? [each] : []
   ).map((pod) => pod?.metadata?.labels ?? {});
   const policy = objects.find((each): each is NetworkPolicy => each.kind === "NetworkPolicy")?.spec;
@@ -67,11 +72,11 @@ Deno.test("the NetworkPolicy lets other pods reach the public gateways, but no b
   assertEquals(clusterOf(shop({ a: { type: "dummy", box } })).portsFor({}), []);
 });
 
-Deno.test("the NetworkPolicy admits boxes, the backup and ovid apply, and closes no port that may serve", () => {
+Deno.test("the NetworkPolicy admits boxes, the backup, ovid init and ovid apply, and closes no port that may serve", () => {
   const plain = shop({ a: { type: "dummy", box } });
   const backup = { folder: "/data", flags: [] };
   const { pods, reaches, portsFor } = clusterOf({ ...plain, backup, running: plain.grid.boxes });
-  assertEquals(pods.map((labels) => reaches(labels, 5000)), [true, true, true]);
+  assertEquals(pods.map((labels) => reaches(labels, 5000)), [true, true, true, true]);
   assertEquals(portsFor({}), [8080, 8081, 8082]);
   assertEquals(clusterOf({ ...plain, hasOwnServers: true }).portsFor({}), [8080, 8081, 8082]);
 });

@@ -15,7 +15,7 @@ import { labelsOf, podCount, podName, podNameLabel } from "./objects.ts";
 const requests = {
   box: { cpu: "250m", memory: "512Mi" },
   backup: { cpu: "50m", memory: "256Mi" },
-  apply: { cpu: "10m", memory: "128Mi" },
+  command: { cpu: "10m", memory: "128Mi" },
   haproxy: { cpu: "50m", memory: "32Mi" },
 };
 

@@ -66,7 +66,7 @@ async function goBack(
 ): Promise<void> {
   const { workspace, boxes: [first = "", second = ""] } = site;
   const read = system === "compose" ? composeIn(workspace.path) : cluster();
-  async function deploy(box: string, ...flags: string[]) {
+  async function exportGrid(box: string, ...flags: string[]) {
     const grid = site.write(
       "shop",
       { counter: { type: counterType, box } },
@@ -75,15 +75,15 @@ async function goBack(
     if (isSecure) assertOutcome(await site.ovid("keys", grid), 0);
     else flags.push("--insecure");
     assertOutcome(await site.ovid("export", system, grid, "--out=out.yaml", ...times, ...flags), 0);
-    const exported = read(Deno.readTextFileSync(workspace.file("out.yaml")));
-    await engine.update(exported);
-    return exported;
+    return read(Deno.readTextFileSync(workspace.file("out.yaml")));
   }
-  const exported = await deploy(first);
+  const exported = await exportGrid(first);
+  // As under a supervisor, the backup starts before the grid has begun.
+  const backup = engine.startBackup(exported);
+  await engine.begin(exported);
   const [host = ""] = engine.hosts;
   const reach = [`--at=${first}=${engine.addressOf(host)}`, ...isSecure ? [] : ["--insecure"]];
   const volume = workspace.file("containers/backup/data");
-  const backup = engine.startBackup(exported);
   await add(site, 1, ...reach);
   const until = await nextPoint(volume);
   await add(site, 2, ...reach);
@@ -108,7 +108,8 @@ async function goBack(
   await stop(backup);
 
   // The backup of an export for a change has a grid file without the box that still runs.
-  const change = await deploy(second, "--change");
+  const change = await exportGrid(second, "--change");
+  await engine.update(change);
   engine.startBackup(change);
   await nextPoint(volume);
   await engine.apply(change);

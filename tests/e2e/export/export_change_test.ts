@@ -24,9 +24,12 @@ async function changeGrid(system: string, site: Site, engine: Engine): Promise<v
     };
     await ovid("keys", site.write("shop", agents, { security }));
   }
-  async function deploy(...flags: string[]): Promise<Exported> {
+  async function exportGrid(...flags: string[]): Promise<Exported> {
     await ovid("export", system, "shop.json", "--out", "out.yaml", ...flags);
-    const exported = read(textOf("out.yaml"));
+    return read(textOf("out.yaml"));
+  }
+  async function deploy(...flags: string[]): Promise<Exported> {
+    const exported = await exportGrid(...flags);
     await engine.update(exported);
     return exported;
   }
@@ -36,7 +39,7 @@ async function changeGrid(system: string, site: Site, engine: Engine): Promise<v
   };
 
   await edit(first, first);
-  await deploy();
+  await engine.begin(await exportGrid());
   const [ca = "", cert = "", key = ""] = ["ca.crt", "client.crt", "client.key"]
     .map((name) => textOf(`keys/${name}`));
   const secure = tls({ keys: () => ({ ca, cert, key }) });

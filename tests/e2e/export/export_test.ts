@@ -17,14 +17,21 @@ Deno.test("ovid export kubernetes says what a small cluster risks, also if it on
   assert(!(stdout + stderr).includes(risk), stderr);
 });
 
-Deno.test("ovid export says that the first start of a group needs --new", async () => {
-  async function said(example: string, ...flags: string[]): Promise<string> {
+Deno.test("ovid export has the step ovid init only for boxes that will wait for it", async () => {
+  async function withInit(example: string, host = "127.0.0.1"): Promise<string[]> {
     using workspace = new Workspace().copy("examples", example);
-    const { stderr } = await ovid(["export", "systemd", workspace.file("grid.json"), ...flags]);
-    return stderr.replace(/^ovid: keep .*\n/, "");
+    const file = workspace.file("grid.json");
+    Deno.writeTextFileSync(file, Deno.readTextFileSync(file).replaceAll("127.0.0.1", host));
+    const systems = [];
+    for (const system of ["compose", "kubernetes", "systemd"]) {
+      const { code, stdout, stderr } = await ovid(["export", system, file, "--insecure"]);
+      assertEquals(code, 0, stderr);
+      assert(!stdout.includes("--new"), stdout);
+      if (/^# .*ovid init/m.test(stdout)) systems.push(system);
+    }
+    return systems;
   }
-  const advice = "ovid: for its very first start, export the grid with --new\n";
-  assertEquals(await said("gobby"), advice);
-  assertEquals(await said("gobby", "--new"), "");
-  assertEquals(await said("kvs"), "");
+  assertEquals(await withInit("gobby", "192.0.2.1"), ["compose", "kubernetes", "systemd"]);
+  assertEquals(await withInit("gobby"), ["compose", "kubernetes"]);
+  assertEquals(await withInit("kvs"), []);
 });

@@ -23,6 +23,7 @@ interface Container {
 export interface Exported {
   /** By their host names. */
   readonly boxes: ReadonlyMap<string, Container>;
+  readonly init: Container | undefined;
   readonly apply: Container | undefined;
   readonly backup: Container | undefined;
   /** Whether a container that runs is replaced. */
@@ -49,15 +50,23 @@ export function composeIn(folder: string): (text: string) => Exported {
       ),
   });
   return (text) => {
-    const { apply, backup, ...services } =
+    const { init, apply, backup, ...services } =
       (parse(text) as { services: Record<string, Service> }).services;
     return {
       boxes: new Map(Object.entries(services).map(([name, each]) => [name, containerOf(each)])),
+      init: init && containerOf(init),
       apply: apply && containerOf(apply),
       backup: backup && containerOf(backup),
       replaces: () => !text.includes("docker compose up --detach --no-recreate"),
     };
   };
+}
+
+/** The pod and the command of `ovid init`, from the top of a manifest. */
+export function initIn(manifest: string): { pod: Pod; command: string } | undefined {
+  const [, pod] = /^# printf '%s' '(.*)' \| kubectl apply/m.exec(manifest) ?? [];
+  const [, command] = / -- (ovid init .*)/.exec(manifest) ?? [];
+  return pod && command ? { pod: JSON.parse(pod), command } : undefined;
 }
 
 export function cluster(): (text: string) => Exported {
@@ -101,6 +110,7 @@ export function cluster(): (text: string) => Exported {
       const texts = files.map(([, key, path = ""]) => [key, Deno.readTextFileSync(path)]);
       stored.set(name, Object.fromEntries(texts));
     }
+    const init = initIn(text);
     const pod = spec?.template.spec;
     const [box] = pod?.containers ?? [];
     const hosts = Array.from({ length: spec?.replicas ?? 0 }, (_, number) => `shop-${number}`);
@@ -110,6 +120,7 @@ export function cluster(): (text: string) => Exported {
         probe: `curl -fsS --noproxy "*" http://0.0.0.0:9464${box?.readinessProbe?.httpGet?.path}`,
         files: filesOf(pod, host),
       }])),
+      init: init && { command: `exec ${init.command}`, files: filesOf(init.pod.spec, "init") },
       apply: client && {
         command: `exec ${/ -- (ovid apply .*)/.exec(text)?.[1]}`,
         files: filesOf(client.spec, "apply"),
@@ -153,6 +164,15 @@ export class Engine implements AsyncDisposable {
     return this.#addresses.getOrInsertComputed(host, () => `127.0.0.1:${this.#free.pop()}`);
   }
 
+  /** Starts the boxes of a new grid, and runs the export's `ovid init`. */
+  async begin({ boxes, init }: Exported): Promise<void> {
+    assert(init !== undefined);
+    for (const [host, container] of boxes) this.#launch(host, container);
+    this.#mount("init", init);
+    assertEquals((await this.#run("init", init.command).end()).code, 0);
+    for (const [host, container] of boxes) await this.#awaitReady(host, container);
+  }
+
   /** Stops the containers that an export lacks, and starts or replaces the others, the last one first. */
   async update({ boxes, replaces }: Exported): Promise<void> {
     for (const [host, { container }] of this.#boxes) {
@@ -189,9 +209,16 @@ export class Engine implements AsyncDisposable {
 
   async #start(host: string, container: Container): Promise<void> {
     await this.#stop(host);
+    this.#launch(host, container);
+    await this.#awaitReady(host, container);
+  }
+
+  #launch(host: string, container: Container): void {
     this.#mount(host, container);
-    const process = this.#run(host, container.command);
-    this.#boxes.set(host, { container, process });
+    this.#boxes.set(host, { container, process: this.#run(host, container.command) });
+  }
+
+  async #awaitReady(host: string, container: Container): Promise<void> {
     const isReady = async () => (await this.#run(host, `${container.probe}`).end()).code === 0;
     await eventually(`${host} is ready`, isReady, deadlineMs);
   }

@@ -37,9 +37,11 @@ export const compose: Supervisor = {
   async start(server) {
     await server.machine.run(setUp);
     await server.run(`echo '${JSON.stringify(overrides)}' >compose.override.yaml
-      ovid export compose grid.json --new --out compose.yaml`);
+      ovid export compose grid.json --out compose.yaml`);
     await server.follow("compose.yaml", ["docker build", "sudo"]);
     await server.run("docker compose up --detach");
+    await server.until(`${compose.commands.log} | grep 'ovid init'`);
+    await server.run("docker compose run --rm init");
   },
 
   async addBackup(server) {

@@ -32,9 +32,9 @@ export type Steps = Readonly<Record<string, (server: Server) => Promise<void>>>;
 
 /** What differs between supervisors. Each does what the manual and the first lines of its export say. */
 export interface Supervisor {
-  /** Exports with `--new`, and starts all boxes with limits on memory and processor time. */
+  /** Exports, and starts a new grid, with limits on memory and processor time. */
   start(server: Server): Promise<void>;
-  /** Exports without `--new`, and starts the backup. */
+  /** Exports and starts the backup. */
   addBackup(server: Server): Promise<void>;
   /** Restarts a box with the latest export and `.env`, and waits until it is ready. */
   restart(server: Server, port: number): Promise<void>;

@@ -47,13 +47,14 @@ export const systemd: Supervisor = {
   async start(server) {
     await server.run(`${harden(readHardening().user)}
       printf '%s\\n' [Service] MemoryMax=512M CPUQuota=100% >${boxUnit}.d/limits.conf
-      npx --no -- ovid export systemd grid.json --new --out ${boxUnit}`);
+      npx --no -- ovid export systemd grid.json --out ${boxUnit}`);
     await server.follow(boxUnit, ["systemctl --user enable", "sudo"]);
   },
 
   async addBackup(server) {
-    await server.run(`ovid export systemd grid.json --out ${boxUnit}
-      ovid export systemd grid.json --backup-every 3s --backup-keep 7d --backup-folder ~/backup --out ${backupUnit}`);
+    await server.run(
+      `ovid export systemd grid.json --backup-every 3s --backup-keep 7d --backup-folder ~/backup --out ${backupUnit}`,
+    );
     await server.follow(backupUnit, ["systemctl --user enable"]);
   },
 

@@ -25,7 +25,7 @@ function environmentOf(container: Container, { pod, sandbox, stored }: Container
   };
   const env: Record<string, string> = {
     PATH: `/app/vendor:${Deno.env.get("PATH")}`,
-    // The home is the host's, but a new container must remember no disk.
+    // The home is the host's, but a new container must remember no grid.
     XDG_STATE_HOME: "/state",
   };
   for (const { secretRef } of container.envFrom ?? []) {

@@ -129,7 +129,7 @@ async function ship(
     await fine([site.ovid, "export", system, "grid.json", "--out=out.yaml", ...flags], place);
     const units = await read(Deno.readTextFileSync(join(cwd, "out.yaml")), site);
     for (const [name, unit] of units) {
-      if (name === "apply" || boxes.has(name)) continue;
+      if (name === "init" || name === "apply" || boxes.has(name)) continue;
       boxes.set(name, new Supervised(() => start(unit.command, unit), unit.final));
     }
     return units;
@@ -139,7 +139,10 @@ async function ship(
     eventually(`${total} is charged`, async () => await database.query(sum) === `${total}`);
 
   await database.stop();
-  await deploy("--new");
+  const init = (await deploy()).get("init");
+  // The units of systemd are on loopback, and have the default folder.
+  assertEquals(init === undefined, system === "systemd");
+  if (init !== undefined) await fine(init.command, init);
   await eventually("a box misses the database", () => logOf(boxes).includes("ECONNREFUSED"));
   assertEquals(
     await eventually("the gateway is up", () => call(cwd, web.attrs.port, "/health")),

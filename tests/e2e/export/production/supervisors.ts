@@ -6,6 +6,7 @@ import { parse } from "@std/yaml";
 import type { PodSpec, SecretVolumeSource } from "kubernetes-types/core";
 import { parseEnv } from "node:util";
 import { exists } from "../../../../box/if_there.ts";
+import { initIn } from "../../shared/export_support.ts";
 import { freePorts } from "../../shared/support.ts";
 import type { Image } from "./image.ts";
 import { fine, ownFolder, type Place } from "./processes.ts";
@@ -18,7 +19,7 @@ export interface Unit extends Place {
   readonly final: readonly number[];
 }
 
-/** The units of an export by their names; `apply` changes the grid. */
+/** The units of an export by their names; `init` lets the grid begin, and `apply` changes it. */
 export type Reader = (text: string, site: Site) => Promise<Map<string, Unit>>;
 
 interface Container extends Pick<Unit, "command" | "probe"> {
@@ -157,6 +158,8 @@ const kubernetes: Reader = async (text, site) => {
   };
   assert(set !== undefined);
   for (let at = 0; at < set.spec.replicas; at++) await add(`shop-${at}`, set.spec.template.spec);
+  const init = initIn(text);
+  if (init?.pod.spec) await add("init", init.pod.spec, init.command.split(" "));
   if (pod) await add("apply", pod.spec, / -- (ovid apply .*)/.exec(text)?.[1]?.split(" "));
   return units;
 };
