@@ -51,7 +51,8 @@ export function rememberStart(homes: readonly string[]): void {
   });
 }
 
-/** Forgets the grid with this default folder, or all grids in this folder. */
-export function forgetStarts(folder: string): void {
-  unlessThrown(() => Deno.removeSync(entryOf(realOf(resolve(folder))), { recursive: true }));
+/** Forgets the grid whose file in `folder` has this name, or else all grids of that folder. */
+export function forgetStarts(folder: string, name = ""): void {
+  const entry = join(realOf(resolve(folder)), ".ovid", name);
+  unlessThrown(() => Deno.removeSync(entryOf(entry), { recursive: true }));
 }

@@ -1,7 +1,7 @@
 // Streams the messages and states of a grid to the page of `ovid watch`. Boxes are traced only
 // while a page reads the stream.
 
-import { isReachable } from "../../admin/start/empty_start.ts";
+import { isHere } from "../../core/config/address.ts";
 import { isOnThisMachine, processSpace } from "../../box/telemetry/tracing.ts";
 import type { LiveEvent } from "../../web/viewer/live.ts";
 import type { BoxControl } from "../../web/watch/protocol.ts";
@@ -33,7 +33,11 @@ export function follow(
     for (const box of grid.boxes) {
       // Only the address tells where a box is until it answers.
       const address = addressOf(box);
-      tell({ kind: "control", box, isHere: !isReachable(address) || isOnThisMachine(address) });
+      tell({
+        kind: "control",
+        box,
+        isHere: isHere(`tcp://${address}`) || isOnThisMachine(address),
+      });
       const link = new OperatorLink("trace", {
         transport,
         address,

@@ -13,7 +13,6 @@ import {
 } from "../shell/command.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { isReserved } from "../../core/grid/gateway.ts";
-import { namedAfter } from "../../admin/folders.ts";
 import { forgetStarts } from "../../admin/start/started_grids.ts";
 import { exists, foldersAbove } from "../../box/if_there.ts";
 import { isBuilt, jsonWord } from "../../box/system.ts";
@@ -130,7 +129,7 @@ async function newAgent(name: string, call: ParsedArguments): Promise<string[]> 
   if (there !== "") throw new UsageError(`Cannot write agent ${name}: ${there} is there already`);
   const files = [...own, ...sharedFiles(config === undefined).filter(isMissing)];
   await writeFiles(folder, files);
-  forgetStarts(namedAfter(join(folder, `${name}.json`)));
+  forgetStarts(folder, name);
   const { message, boxFlags } = template;
   const place = into === "." ? "" : `${into.replace(/\/$/, "")}/`;
   return [

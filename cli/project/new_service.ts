@@ -63,6 +63,7 @@ export async function addService(name: string, folder: string): Promise<string[]
   const files: NewFile[] = Array.from(texts, ([file, text]) => [join(inProject, file), text]);
   if (needsArchive(project)) files.push([VENDORED, await ownArchive()]);
   await writeFiles(ovidFolder, files);
+  forgetStarts(folder);
   return [
     ...files.map(([file]) => `wrote ${relative(Deno.cwd(), join(ovidFolder, file))}`),
     "",
