@@ -11,9 +11,8 @@ import { OvidError } from "../core/error.ts";
 import { agentId } from "../core/id.ts";
 import { boxA, boxB, makeGrid, puppet } from "../tests/rigs/hosts.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
-import { markFounders, readFounders } from "../box/journal/founders.ts";
+import { readBirthRecord, writeBirthRecord } from "../box/journal/birth_record.ts";
 import { readGridRecord, writeGridRecord } from "../box/journal/grid_record.ts";
-import { addHeard, readHeard } from "../box/journal/heard.ts";
 import { openJournal } from "../box/journal/journal.ts";
 import { enrol, readManifest, requireAtHome } from "../box/journal/manifest.ts";
 import { drawRestoreName, markRestored, readRestored } from "../box/journal/origin.ts";
@@ -61,9 +60,7 @@ async function writeAll(site: Site): Promise<void> {
   const { grid, home, journal } = site;
   makeSecret(grid);
   await start(site);
-  addHeard(journal, [b]);
-  addHeard(journal, [agentId("c")]);
-  markFounders(journal, { beginning: [...grid.agents.values()], withData: [], now: 5 });
+  writeBirthRecord(journal, { disk: "d", roster: { [boxA]: "d" }, gridId: "g" });
   markRestored(journal, drawRestoreName());
   writeEntered(journal, entered);
   writeGridRecord(
@@ -89,8 +86,7 @@ function* damagesOf(bytes: Uint8Array): Generator<Uint8Array> {
 
 const files: [name: string, place: "home" | "data" | "journal", read: (site: Site) => unknown][] = [
   ["agents.json", "journal", ({ journal, grid }) => readManifest(journal, grid)],
-  ["heard", "journal", ({ journal }) => readHeard(journal)],
-  ["founders", "journal", ({ journal }) => readFounders(journal)],
+  ["birth", "journal", ({ journal }) => readBirthRecord(journal)],
   ["restored", "journal", ({ journal }) => readRestored(journal)],
   ["restored.sum", "journal", ({ journal }) => readRestored(journal)],
   ["version", "journal", ({ journal }) => readEntered(journal)],
@@ -152,20 +148,17 @@ for (const [release, texts] of Object.entries(released)) {
     for (const [name, text] of all) Deno.writeTextFileSync(join(journal, name), text);
     const readAll = async () => ({
       manifest: await readManifest(journal, grid),
-      heard: readHeard(journal),
       restored: readRestored(journal),
       entered: readEntered(journal),
-      marks: Object.fromEntries(readFounders(journal).marks),
     });
     const expected = {
-      ...{ manifest, heard: [b, agentId("c")], restored: texts["restored"] },
+      ...{ manifest, restored: texts["restored"] },
       entered: "version" in texts ? entered : undefined,
-      marks: "founders" in texts ? founders.marks : {},
     };
     assertEquals(await readAll(), expected);
     await start(site);
     assertEquals([await readAll(), findSecret(grid)], [expected, secret]);
-    for (const [name] of all) {
+    for (const [name] of all.filter(([name]) => name !== "heard" && name !== "founders")) {
       const path = join(journal, name);
       const text = Deno.readTextFileSync(path);
       // Without a checksum, the text would still be valid.
@@ -184,8 +177,6 @@ Deno.test("a file without a checksum is refused if no release could have written
     ["agents.json", indented({ a: { type: "puppet", versiom: 1 } })],
     ["agents.json", indented({ a: { type: "puppet", version: "1" } })],
     ["agents.json", indented([])],
-    ["heard", "ovid heard 1\nb\0\n"],
-    ["founders", 'ovid founders 1\n{"marks":{"a":{"au":5}},"drawn":[]}\n'],
     ["version", "ovid version 1\n{}\n"],
     ["restored", uuid.slice(1)],
     ["../owner", "127.0.0.1;5000\n"],
@@ -198,21 +189,6 @@ Deno.test("a file without a checksum is refused if no release could have written
   }
 });
 
-Deno.test("heard opens after a release has appended to it, or has crashed while doing so", async () => {
-  using site = makeSite();
-  const path = join(site.journal, "heard");
-  addHeard(site.journal, [b]);
-  const appended = `${Deno.readTextFileSync(path)}c\n`;
-  const cases: [string, string[]][] = [[appended, ["b", "c"]], ["b\nc", ["b", "c"]], ["", []]];
-  for (const [text, heard] of cases) {
-    Deno.writeTextFileSync(path, text);
-    assertThrows(() => readHeard(site.journal), OvidError, "it is damaged");
-    Deno.writeTextFileSync(join(site.journal, "agents.json"), indented(manifest));
-    await start(site);
-    assertEquals<string[]>(readHeard(site.journal), heard);
-  }
-});
-
 Deno.test("8cd9f530 reads past the checksums in the folder of another box", async () => {
   using site = makeSite();
   await writeAll(site);
@@ -220,8 +196,6 @@ Deno.test("8cd9f530 reads past the checksums in the folder of another box", asyn
   const afterMarker = (name: string) => textOf(name).replace(/^ovid \w+ 1\s?/, "");
   const { $version, $checksum, ...writers } = JSON.parse(textOf("agents.json"));
   assertEquals([$version, $checksum.left, writers], [1, true, manifest]);
-  assertEquals(afterMarker("heard").split("\n").slice(1), ["b", "c", ""]);
-  assertEquals(JSON.parse(afterMarker("founders")).drawn, ["a", "b"]);
   assertEquals(JSON.parse(afterMarker("version")).progress, progress);
   assertEquals(textOf("restored"), readRestored(site.journal));
   assertEquals(textOf("../../secret"), findSecret(site.grid));
@@ -230,7 +204,7 @@ Deno.test("8cd9f530 reads past the checksums in the folder of another box", asyn
 Deno.test("a box starts after the user has followed the advice about each file", async () => {
   using site = makeSite();
   await writeAll(site);
-  const deleted = ["agents.json", "heard", "founders", "restored", "version", "../../secret"];
+  const deleted = ["agents.json", "birth", "restored", "version", "../../secret"];
   for (const name of deleted) Deno.removeSync(join(site.journal, name));
   Deno.writeTextFileSync(join(site.data, "owner"), `${boxA}\r\n`);
   makeSecret(site.grid);

@@ -4,7 +4,7 @@ import type { AgentDefinition } from "../core/definitions/define.ts";
 import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
-import { asNew, strangersIn } from "./new_group.ts";
+import { asNew } from "./new_group.ts";
 import { makePaxosMember, makeVrReplica } from "./built_in_replicas.ts";
 import { paxosReplica } from "./course/goovid/paxos_chatroom/replica.ts";
 
@@ -46,12 +46,9 @@ Deno.test("asNew() tells a server of Gobby that it is new only if its replica is
   assertEquals(told, ["r1", "s1"]);
 });
 
-Deno.test("asNew() and strangersIn() know replicas by what they are, not by their names", () => {
+Deno.test("asNew() knows replicas by what they are, not by their names", () => {
   const grid = plainGrid(agents);
   const told = asNew(grid, definitions);
   const bootstraps = [...told.agents.values()].map(({ attrs }) => attrs.bootstrap);
   assertEquals(bootstraps, [true, true, true, undefined]);
-  const typesOf = (strangers: ReturnType<typeof strangersIn>) => strangers.map(({ type }) => type);
-  assertEquals(typesOf(strangersIn(grid, definitions)), ["./vr.ts", "tallies"]);
-  assertEquals(typesOf(strangersIn(told, definitions)), []);
 });

@@ -107,7 +107,8 @@ export class StepRunner {
     const file = openSync(log, "a");
     const child = spawn(Deno.execPath(), step.args, {
       cwd: ROOT,
-      env: { ...Deno.env.toObject(), ...env, NO_COLOR: "1" },
+      // The machine of the tests must not remember their grids.
+      env: { ...Deno.env.toObject(), XDG_STATE_HOME: this.folder, ...env, NO_COLOR: "1" },
       stdio: ["ignore", file, file],
     });
     closeSync(file);

@@ -3,8 +3,7 @@ import { join } from "@std/path";
 import { OfflineGroup } from "../../agents/group/offline.ts";
 import { exists, namesIn } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
-import { readFounders } from "../../box/journal/founders.ts";
-import { readHeard } from "../../box/journal/heard.ts";
+import { readBirthRecord } from "../../box/journal/birth_record.ts";
 import { enrol, readManifest } from "../../box/journal/manifest.ts";
 import { readRestored } from "../../box/journal/origin.ts";
 import { readData } from "../../box/journal/recovery.ts";
@@ -58,8 +57,7 @@ linuxTest("after a restore and a power cut, each box knows that its group has be
     const journal = join(dataFolder(left, loaded.grid.agents.get(id).box), "journal");
     assertEquals([...(await readData(realFiles, journal)).keys()], [id]);
     assertEquals((await readManifest(journal, loaded.grid))[id].type, "vr_replica");
-    assertEquals(readHeard(journal), ids.filter((other) => other !== id));
-    assertEquals([...readFounders(journal).marks.keys()].sort(), ids);
+    assertEquals(readBirthRecord(journal)?.begins, undefined);
     origins.add(readRestored(journal));
   }
   assertEquals([origins.size, origins.has(undefined)], [1, false]);

@@ -1,10 +1,9 @@
 import { assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
-import { agentId } from "../../core/id.ts";
 import { boxA, boxB, makeGrid, puppet } from "../../tests/rigs/hosts.ts";
 import { realFiles } from "./files.ts";
-import { HeardReplicas, readHeard } from "./heard.ts";
+import { readBirthRecord, writeBirthRecord } from "./birth_record.ts";
 import { drawRestoreName, markRestored, readRestored } from "./origin.ts";
 import { readData } from "./recovery.ts";
 import { enrol, readManifest } from "./manifest.ts";
@@ -35,29 +34,27 @@ Deno.test("a box marks each of its small files, and reads them again", () =>
   withFiles({}, async (folder) => {
     const read = (name: string) => Deno.readTextFileSync(join(folder, name));
     await enrol(folder, options);
-    new HeardReplicas(grid, boxA, folder).hear({
-      from: agentId("b"),
-      to: agentId("a"),
-      message: { type: "prepare" },
-    });
+    writeBirthRecord(folder, { disk: "d" });
     markRestored(folder, drawRestoreName());
     assertEquals(JSON.parse(read("agents.json")).$version, 1);
-    assertMatch(read("heard"), /^ovid heard 1 [\da-f]{8}\nb\n$/);
+    assertMatch(read("birth"), /^ovid birth 1 [\da-f]{8}\n/);
     assertStringIncludes(read("restored"), "ovid restored 1 ");
     assertEquals(await readManifest(folder, grid), manifest);
-    assertEquals([readHeard(folder), readRestored(folder)], [["b"], read("restored")]);
+    assertEquals([readBirthRecord(folder), readRestored(folder)], [
+      { disk: "d" },
+      read("restored"),
+    ]);
   }));
 
 Deno.test("a box reads small files that have no marker", () => {
   const restored = crypto.randomUUID();
   const files = {
     "agents.json": `${JSON.stringify(manifest, undefined, 2)}\n`,
-    heard: "b\n",
     restored,
   };
   return withFiles(files, async (folder) => {
     assertEquals(await readManifest(folder, grid), manifest);
-    assertEquals([readHeard(folder), readRestored(folder)], [["b"], restored]);
+    assertEquals(readRestored(folder), restored);
     await enrol(folder, options);
     assertStringIncludes(Deno.readTextFileSync(join(folder, "agents.json")), '"$version": 1');
   });
@@ -65,7 +62,7 @@ Deno.test("a box reads small files that have no marker", () => {
 
 const newer = {
   "agents.json": '{"$version":2,"agents":[]}',
-  heard: "ovid heard 2\nb\n",
+  birth: "ovid birth 2\n{}\n",
   restored: "ovid restored 2 monday",
   "journal-1": "ovid journal 2 and more\n",
 };

@@ -116,7 +116,7 @@ export async function besideBox(
   work: (cancel: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const box = new Deno.Command(path, {
-    args: ["box", grid, address, `--data=${dataFolder}`],
+    args: ["box", grid, address, `--data=${dataFolder}`, "--new"],
     cwd,
     env: { NO_COLOR: "1" },
     stdin: "null",

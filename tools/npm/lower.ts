@@ -20,7 +20,7 @@ const ofBoxes = [
   "admin/offline/copy_store.ts",
   "admin/offline/image_store.ts",
   "admin/restore/",
-  "admin/start/start.ts",
+  "admin/start/",
   "agents/misreading.ts",
   "agents/replicated/restore/",
   "box/operator/backup/",
