@@ -13,7 +13,7 @@ Deno.test("startBox() leaves nothing open when it refuses, or when its box ends 
   const options = { dataFolder: folder.file("volume"), claimData: true };
   await assertCode("option.invalid", () => startBox(loaded, "127.0.0.1:1"));
   await assertCode("option.invalid", () => startBox(loaded, one, { addresses: { [two]: "x" } }));
-  await using first = await startBox(loaded, one, options);
+  await using first = await startBox(loaded, one, { ...options, isNew: true, join: false });
   first.box.command("crash");
   assertEquals(await first.ended, { why: "crash" });
   await assertCode("start.foreign_data", () => startBox(loaded, two, options));

@@ -18,7 +18,9 @@ import { assertCode, onBoxes, temporary } from "../../tests/rigs/embedded.ts";
 
 async function startAll(loaded: LoadedGrid, isNew = false) {
   await using boxes = new AsyncDisposableStack();
-  for (const box of loaded.grid.boxes) boxes.use(await startBox(loaded, box, { isNew }));
+  await Promise.all(
+    loaded.grid.boxes.map(async (box) => boxes.use(await startBox(loaded, box, { isNew }))),
+  );
   return boxes.move();
 }
 

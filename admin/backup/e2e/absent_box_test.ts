@@ -29,7 +29,9 @@ async function gridOf(agentsOn: (boxes: string[]) => object) {
     boxes,
     stop,
     async start(indexes: number[], isNew = false) {
-      for (const at of indexes) running[at] = await startBox(loaded, boxes[at], { isNew });
+      await Promise.all(
+        indexes.map(async (at) => running[at] = await startBox(loaded, boxes[at], { isNew })),
+      );
     },
     backUp: (waitMs = 60_000) => backupGrid(loaded, folder.file("backup"), { waitMs }),
     async restore() {

@@ -37,7 +37,9 @@ async function clubOn(count: number, more = {}) {
   const stop = (indexes: Iterable<number>) =>
     Promise.all(Array.from(indexes, (at) => running[at].stop()));
   const start = async (indexes: Iterable<number>, isNew = false) => {
-    for (const at of indexes) running[at] = await startBox(loaded, boxes[at], { isNew });
+    await Promise.all(
+      Array.from(indexes, async (at) => running[at] = await startBox(loaded, boxes[at], { isNew })),
+    );
   };
   await start(boxes.keys(), true);
   return {

@@ -24,9 +24,10 @@ Deno.test("a lost disk fails a backup, and a restore without its data needs from
     return await assertCode("restore.incomplete", () => restoreGrid(copy, backup));
   };
   {
-    await using _other = await startBox(loaded, b, { isNew: true });
+    const club = startBox(loaded, a, { isNew: true });
+    await using _other = await startBox(loaded, b);
     {
-      await using _club = await startBox(loaded, a, { isNew: true });
+      await using _club = await club;
       for (const [agent, box] of [["club", a], ["other", b]]) {
         await using client = new AgentClient({ agent, boxes: [box], deadlineMs: 30_000 });
         await client.ask({ type: "join", name: "ann" });

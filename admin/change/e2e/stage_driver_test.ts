@@ -51,14 +51,14 @@ class Site {
   }
 
   async start(grid, boxes: string[], options = {}) {
-    for (const box of boxes) {
+    await Promise.all(boxes.map(async (box) => {
       const say = (text: string) => void this.lines.push(`${box} ${text}`);
       const log = { debug() {}, info: say, warn: say, error: say };
       // As on several machines: a `Proposer` does not join the folders of two files, as `applyGrid` does.
       const started = await startBox(grid, box, { log, useSecret: false, ...options });
       this.running.set(box, started);
       await throwIfFailed(started.box);
-    }
+    }));
   }
 
   async stop(boxes = [...this.running.keys()]) {
