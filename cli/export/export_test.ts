@@ -241,7 +241,7 @@ Deno.test("ovid export: no box is process 1 of its container, where orphans woul
   using folder = project();
   assertEquals(podOf(await folder.run("kubernetes", { locks }, "a")).shareProcessNamespace, true);
   const { services } = parse(await folder.run("compose", { locks }, "b")) as { services: object };
-  assertEquals(Object.values(services).map(({ init }) => init), [true, true, true]);
+  assertEquals(Object.values(services).map(({ init }) => init), [true, true, true, true]);
 });
 
 Deno.test("ovid export kubernetes: the manifest of a private grid file is private", {
@@ -320,7 +320,9 @@ Deno.test("ovid export carries the activities with their imports, and lets them 
     services: { [name: string]: { networks: string[] } };
   };
   assertEquals(networks, { grid: { internal: true }, outside: {} });
-  assertEquals(Object.values(services).map(({ networks }) => networks), [["grid", "outside"]]);
+  assertEquals(Object.values(services).map(({ networks }) => networks), [["grid", "outside"], [
+    "grid",
+  ]]);
   await assertRejects(
     () => folder.run("compose", { a: bare }, "c"),
     Error,

@@ -23,7 +23,7 @@ export interface PodAccess {
  * A script that sleeps until SIGTERM. It needs the trap, since a container's first process ignores
  * signals without a handler.
  */
-const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
+const idleScript = 'trap "exit 0" TERM; sleep infinity & wait; exit 0';
 
 /** How long `ovid init` waits for the boxes, which may still need their volumes and the image. */
 const initMs = 600_000;
