@@ -49,11 +49,12 @@ async function awaitFailures({ api }: Rig, name: string): Promise<void> {
 
 /** Waits until the boxes ask for `ovid init`, and checks that each is live, but not ready. */
 async function assertWaiting({ operator }: Rig): Promise<void> {
-  for (const pod of ["shop-0", "shop-1", "shop-2"]) {
-    await eventually(`${pod} waits for ovid init`, async () => {
-      const output = await operator.run(`${operator.ovid}-in ${pod} status || true`);
-      return output.includes("ovid init");
-    }, waitMsMax);
+  const pods = ["shop-0", "shop-1", "shop-2"];
+  await eventually("each box waits for ovid init", async () => {
+    const output = await operator.run(`${operator.ovid}-in shop-0 status || true`);
+    return output.match(/has no data, and waits\. .*ovid init/g)?.length === pods.length;
+  }, waitMsMax);
+  for (const pod of pods) {
     const passes = async (path: string) => {
       const answer = await fetch(`http://${pod}.shop:9464${path}`);
       await answer.text();
@@ -79,7 +80,7 @@ export async function mendFirstDeploy(rig: Rig): Promise<void> {
 }
 
 export async function repeatInit({ operator }: Rig): Promise<void> {
-  await assertRejects(() => operator.run("./shop-steps.sh init"), Error, "born");
+  await assertRejects(() => operator.run("./shop-steps.sh init"), Error, "has begun already");
   const left = await operator.run("kubectl get pods,secrets -o name");
   assertNotMatch(left, /shop-(init|client)/, "the step removes its pod and the client's key");
 }
