@@ -140,15 +140,15 @@ async function ship(
 
   await database.stop();
   const init = (await deploy()).get("init");
-  // The units of systemd are on loopback, and have the default folder.
-  assertEquals(init === undefined, system === "systemd");
-  if (init !== undefined) await fine(init.command, init);
   await eventually("a box misses the database", () => logOf(boxes).includes("ECONNREFUSED"));
   assertEquals(
     await eventually("the gateway is up", () => call(cwd, web.attrs.port, "/health")),
     503,
   );
   await database.start();
+  // The units of systemd are on loopback, and have the default folder.
+  assertEquals(init === undefined, system === "systemd");
+  if (init !== undefined) await fine(init.command, init);
   await add(cwd, web.attrs.port, 1);
   await charged(1);
 
