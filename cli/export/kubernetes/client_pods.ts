@@ -149,7 +149,7 @@ export function initStepOf(
     shellLine(["kubectl", "exec", name, "--", ...init]),
   ];
   return {
-    hints: ["Apply this file.", initHint, ...commands, remove],
+    hints: ["To start a new grid, apply this file.", initHint, ...commands, remove],
     steps: [{
       name: "init",
       doc: "Let a new grid begin, with ovid init; only after the very first apply",
