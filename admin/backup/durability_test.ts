@@ -47,8 +47,8 @@ function load(path: string, box = `127.0.0.1:${freePorts(1)[0]}`): Promise<Loade
   return loadGrid(path, { definitions: [counter], content });
 }
 
-const start = (loaded: LoadedGrid) =>
-  startBox(loaded, loaded.grid.boxes[0], { join: false, useSecret: true });
+const start = (loaded: LoadedGrid, isNew = false) =>
+  startBox(loaded, loaded.grid.boxes[0], { isNew, useSecret: true });
 
 const compact = ({ grid }: LoadedGrid) =>
   compactBoxes(grid.boxes, { transport: withGridSecret(tcp, grid), addressOf: (box) => box });
@@ -76,7 +76,7 @@ async function assertRestores(disk: WatchedDisk, backup: string, gridId: string)
 linuxTest("a backup is marked as unfinished until all of it survives a power cut", async () => {
   using disk = new WatchedDisk();
   const loaded = await load(disk.file("grid.json"));
-  await using box = await start(loaded);
+  await using box = await start(loaded, true);
   await add(loaded, "first");
   await compact(loaded);
   await add(loaded, "second");
@@ -104,7 +104,7 @@ linuxTest("a backup is marked as unfinished until all of it survives a power cut
 linuxTest("a backup of a box whose journal file has vanished has all its writes", async () => {
   using disk = new WatchedDisk();
   const loaded = await load(disk.file("grid.json"));
-  await using box = await start(loaded);
+  await using box = await start(loaded, true);
   await add(loaded, "first");
   await add(loaded, "second");
   Deno.removeSync(join(journalOf(loaded), "journal-1"));
@@ -130,7 +130,7 @@ linuxTest("a point of a continuous backup survives a power cut once it is report
     assert(stop.signal.aborted, "the backup has reported a point");
   }
   {
-    await using _box = await start(loaded);
+    await using _box = await start(loaded, true);
     await add(loaded, "first");
     await addPoint();
   }

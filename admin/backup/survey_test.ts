@@ -70,7 +70,7 @@ Deno.test("surveyOf() offers the sound replicas that the others' logs reach as d
 });
 
 const startedEmpty = (agent: string, more = {}) => (
-  { emptyStart: { id: `new ${agent}`, at: 20, agents: [agent], founders: [], ...more } }
+  { emptyStart: { id: `new ${agent}`, at: 20, agents: [agent], ...more } }
 );
 
 const pointOf = (found, last?) => ({ time: 10, disks: disksOf(found, last) });
@@ -93,16 +93,13 @@ Deno.test("requireNotEmptied() judges a point of release 0.2.0 by its time", () 
   requireNotEmptied(emptied, { time: 20, files });
 });
 
-Deno.test("requireNotEmptied() lets replicas rejoin, but refuses a majority that is empty or founded anew", () => {
+Deno.test("requireNotEmptied() lets replicas rejoin, but refuses a majority that is empty", () => {
   const last = pointOf(survey({}));
   const waiting = (id: string) => ({ ...startedEmpty(id), replicas: [] });
-  const founding = (id: string) => startedEmpty(id, { founders: [id] });
   requireNotEmptied(survey({ a: startedEmpty("a"), b: startedEmpty("b"), c: waiting("c") }), last);
-  for (const begin of [waiting, founding]) {
-    requireNotEmptied(survey({ a: begin("a") }), last);
-    const lost = survey({ a: begin("a"), b: begin("b") });
-    assertThrows(() => requireNotEmptied(lost, last), Unavailable, "up bank:");
-  }
+  requireNotEmptied(survey({ a: waiting("a") }), last);
+  const lost = survey({ a: waiting("a"), b: waiting("b") });
+  assertThrows(() => requireNotEmptied(lost, last), Unavailable, "up bank:");
 });
 
 Deno.test("disksOf() remembers the disk of a box that is down", () => {

@@ -25,9 +25,9 @@ Deno.test("isOfOwnGrid(): a new box believes only a grid that has something in c
   }
 });
 
-Deno.test("isOfOwnGrid(): a whole grid gives way only to an older one that has had its file and its box", () => {
-  assertEquals(counts(settled, {}, fromMine), true);
-  assertEquals(counts(settled, { names: ["till"] }), false);
-  assertEquals(counts(settled, { knows: false }, fromMine), false);
-  assertEquals(counts(settled, { foundedAt: 3 }, fromMine), false);
+Deno.test("isOfOwnGrid(): a box whose id is final believes no other grid, whatever its file", () => {
+  assertEquals(counts(settled, { names: ["till"] }, fromMine), false);
+  const born = { ...young, isBorn: true };
+  assertEquals(counts(born, { isBorn: true }, fromMine), false);
+  assertEquals(counts(born, {}, fromMine), true);
 });

@@ -9,16 +9,12 @@ const report = (id: string, ...agents: string[]) => ({ ...blank(id), agents });
 const lossAfter = (...heard) =>
   heard.reduce((own, each) => afterHearing(own, each, emptied), blank("new")).loss;
 
-Deno.test("what another box remembers on the disk decides, and not what a type declares", () => {
-  assertEquals(lossAfter(report("old")), undefined);
-  assertEquals(lossAfter(report("old", "clock")), { id: "old", agents: ["clock"] });
-  assertEquals(lossAfter(report("old", "replica", "moved")), undefined);
+Deno.test("an earlier disk has lost what another box remembers on it, and what a type declares", () => {
+  assertEquals(lossAfter(report("old")), { id: "old", agents: ["till"] });
+  assertEquals(lossAfter(report("old", "replica", "moved"))?.agents, ["till"]);
+  assertEquals(lossAfter(report("old"), report("old", "clock"))?.agents, ["till", "clock"]);
   assertEquals(lossAfter(report("new", "till")), undefined);
-});
-
-Deno.test("the definitions decide only if the other box knows no more than that there was a disk", () => {
-  assertEquals(afterHearing(blank("new"), report("old"), emptied, true).loss?.agents, ["till"]);
-  assertEquals(lossAfter(report("old"), report("old", "clock"))?.agents, ["clock"]);
+  assertEquals(afterHearing(blank("new"), report("old"), emptied.slice(1)).loss, undefined);
 });
 
 Deno.test("the id of a loss accepts that loss, and no later one", () => {
@@ -50,7 +46,8 @@ function play(seed: number, hear = afterHearing): string | undefined {
     const act = pick(random, ["write", "restart", "replace", "replace", "mount", "drop"]);
     if (act === "write") disk.agents.add(pick(random, emptied).id);
     if (act === "replace") {
-      missed ??= disk.agents.size > 0 ? disk : undefined;
+      // The peer may not have heard of a write to the till.
+      missed ??= disk;
       disk = newDisk(`${step}`);
     }
     if (act === "mount" && missed) [disk, missed] = [missed, undefined];

@@ -76,7 +76,8 @@ linuxTest("a restore that fails at its last box gives no box any data", async ()
 linuxTest("a restore gives way to a box that starts meanwhile", async () => {
   using disk = new WatchedDisk();
   const loaded = await backedUp(disk);
-  disk.onStep = () => Deno.mkdirSync(dataFolder(loaded.path, boxes[2]), { recursive: true });
+  const begun = join(dataFolder(loaded.path, boxes[2]), "journal", "journal-1");
+  disk.onStep = () => Deno.mkdirSync(begun, { recursive: true });
   const restore = () => restoreGrid(loaded, disk.file("backup"));
   const { message } = await assertRejects(restore, Error, "it has data in");
   assertMatch(message, /: mv .+\.ovid\/\w+'? "\$\(mktemp -d .+\.ovid\/before\.XXXX'?\)"$/);

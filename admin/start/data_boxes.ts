@@ -2,7 +2,7 @@
 
 import { join } from "@std/path";
 import { withData } from "../../agents/config_agent/displaced.ts";
-import { namesIn } from "../../box/if_there.ts";
+import { ifThere, namesIn } from "../../box/if_there.ts";
 import { birthFileName, readBirthRecord } from "../../box/journal/birth_record.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
@@ -52,4 +52,11 @@ export async function isEmptyFolder(folder: string): Promise<boolean> {
 export function isUnused(folder: string): boolean {
   return namesIn(folder).every((name) => name === "journal" || name === ".gitignore") &&
     namesIn(join(folder, "journal")).every((name) => name === birthFileName);
+}
+
+/** Deletes a folder that {@linkcode isUnused}. Fails if it has got data meanwhile. */
+export function removeUnused(folder: string): void {
+  for (const name of [join("journal", birthFileName), "journal", ".gitignore", ""]) {
+    ifThere(() => Deno.removeSync(join(folder, name)));
+  }
 }

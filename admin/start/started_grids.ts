@@ -1,10 +1,10 @@
 // The grids that have run on this machine, by the paths of their default data folders. The very
 // first start of a loopback grid needs no flag, and only something outside the project can tell it
-// from a start after a deploy has replaced that project. Each path is an empty file in a tree below
-// the user's state folder.
+// from a start after a deploy has replaced that project. Each path is a file in a tree below the
+// user's state folder, and its text is the path of the grid file, if there was one.
 
-import { basename, dirname, join, resolve } from "@std/path";
-import { exists, foldersAbove, isFolder, isLink, namesIn } from "../../box/if_there.ts";
+import { dirname, join, resolve } from "@std/path";
+import { exists, foldersAbove, isFolder, isLink, namesIn, textOf } from "../../box/if_there.ts";
 import { makeFolderDurably, replaceFile } from "../../box/journal/replace_file.ts";
 import { ownerOnly } from "../../box/owner_only.ts";
 import { unlessThrown } from "../../core/error.ts";
@@ -33,20 +33,21 @@ export function isVeryFirstStart(homes: readonly string[]): boolean {
 /** The folder of a grid that has run beside these or further up, and whose file was moved or renamed since. */
 export function orphanAbove([home = ""]: readonly string[]): string | undefined {
   const folders = foldersAbove(dirname(home)).map((each) => join(each, ".ovid"));
-  const hasFile = (each: string) => exists(join(dirname(dirname(each)), `${basename(each)}.json`));
+  const lacksFile = (each: string) => !exists(textOf(entryOf(each)) || each);
   return folders
     .flatMap((folder) =>
       (unlessThrown(() => namesIn(entryOf(folder))) ?? []).map((name) => join(folder, name))
     )
-    .find((each) => each !== home && isFolder(each) && !isLink(each) && !hasFile(each));
+    .find((each) => each !== home && isFolder(each) && !isLink(each) && lacksFile(each));
 }
 
 /** A box must also run for a user without a writable home. */
-export function rememberStart(homes: readonly string[]): void {
+export function rememberStart(homes: readonly string[], gridFile?: string): void {
   unlessThrown(() => {
+    const text = gridFile !== undefined && exists(gridFile) ? resolve(gridFile) : "";
     for (const entry of homes.map(entryOf).filter((each) => !exists(each))) {
       makeFolderDurably(dirname(entry), { mode: ownerOnly.folder });
-      replaceFile(entry, "");
+      replaceFile(entry, text);
     }
   });
 }

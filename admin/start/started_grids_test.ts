@@ -22,7 +22,7 @@ class Machine extends Workspace {
   run(name: string): void {
     this.checkOut(name);
     Deno.mkdirSync(namedAfter(this.file(name)), { recursive: true });
-    rememberStart(homesOf(this.file(name)));
+    rememberStart(homesOf(this.file(name)), this.file(name));
   }
 
   override [Symbol.dispose](): void {

@@ -111,8 +111,8 @@ linuxTest("what a box learns of its group and its grid survives a power cut", ()
   assertEquals(readRestored(left()), restored);
   const renames = disk.steps.filter((step) => step.startsWith("rename to restored"));
   assertEquals(renames, ["rename to restored.sum", "rename to restored"]);
-  writeEntered(folder, { box: "a", founded: replicas });
-  assertEquals(readEntered(left()).founded, replicas);
+  writeEntered(folder, { box: "a", founded: ["a", "b"] });
+  assertEquals(readEntered(left()).founded, ["a", "b"]);
 });
 
 linuxTest("a probe of the disk syncs a journal that has no new records", async () => {

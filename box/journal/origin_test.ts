@@ -21,7 +21,7 @@ Deno.test("Box ignores replicas whose data are from before a restore, but not th
     await using b = await grounds.start(boxB);
     await clock.advanceUntil(
       "they talk",
-      () => [a, b].every(({ box }) => box.status().heard.length === 1),
+      () => [a, b].every(({ box }) => box.status().awaits.length === 0),
     );
   }
   markRestored(restored, "monday");
@@ -37,13 +37,12 @@ Deno.test("Box ignores replicas whose data are from before a restore, but not th
     );
     await clock.advanceUntil("both say so", () => say.every((says) => says()));
     for (const { box } of [a, b]) await box.settle();
-    assertEquals([a, b].map(({ box }) => box.status().heard), [[], []]);
     assertEquals([a, b].map(({ box }) => box.status().objections?.length), [1, 1]);
   }
   await using b = await grounds.start(boxB, {
     journal: { ...memoryJournal(new MemoryStore()), folder: fresh },
   });
-  await clock.advanceUntil("they talk again", () => a.box.status().heard.length === 1);
+  await clock.advanceUntil("they talk again", () => a.box.status().awaits.length === 0);
   assertEquals(await Deno.readTextFile(join(fresh, "restored")), "monday");
   await b.box.close();
   for (const folder of [restored, fresh]) await Deno.remove(folder, { recursive: true });

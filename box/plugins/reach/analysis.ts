@@ -43,6 +43,15 @@ function parseFunction(text: string): FunctionNode | undefined {
     nodesOf("method.js", `({ ${text} })`).find(isFunction);
 }
 
+/** The digest of a function that names only the language's own objects; undefined for any other. */
+export function digestOfClosed(code: unknown): number | undefined {
+  const parsed = parseFunction(String(code));
+  const outline = parsed && outlineOf(parsed);
+  const isClosed = outline?.types.has("ThisExpression") === false &&
+    outline.outerNames.every(({ name }) => languageNames.has(name));
+  return isClosed ? digestOf(outline.words.join(" ")) : undefined;
+}
+
 export class Analysis {
   readonly #surroundings: Surroundings;
   /** Undefined if a file cannot be parsed. */

@@ -97,9 +97,16 @@ for (const name of names.filter((name) => name.startsWith("0.6.0"))) {
     await assertDumped(site, "tickets");
     await assertDumped(site, "tickets", copy);
 
+    // The upgrade comes with another apply(), so the earlier one must fold the backup's records.
+    rmSync(gridFolder(site.gridFile(-1)), { recursive: true });
+    await restoreGrid(site.gridFile(-1), copy);
+    {
+      await using running = await site.start(-1);
+      await Promise.all(running.boxes.map((box) => box.stop()));
+    }
     using mended = await unpack(name, ["settings", "tickets"]);
     rmSync(gridFolder(mended.gridFile(-1)), { recursive: true, force: true });
-    await restoreGrid(mended.gridFile(-1), copy);
+    await restoreGrid(mended.gridFile(-1), gridFolder(site.gridFile(-1)));
     await using running = await mended.start(-1);
     for (const agent of ["tickets", "settings"]) {
       assertEquals(await running.clientOf(agent).ask({ type: "get", key: "misfit" }), converted);

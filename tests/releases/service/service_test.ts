@@ -28,7 +28,9 @@ slow.test("new code of an agent upgrades an entity in a snapshot of 8cd9f530 onc
   using site = new Site(readArchive("8cd9f530_service_one_snapshot"));
   const path = join(site.folder, "diary.ts");
   const code = Deno.readTextFileSync(path);
-  Deno.writeTextFileSync(path, code.replace("version: number = 2", "version: number = 3"));
+  const raised = code.replace("version: number = 2", "version: number = 3")
+    .replace(/^( +)upgrade\(stored\) \{$([^]*?^\1\}),$/m, "$1upgrade: { 3(stored) {$2 },");
+  Deno.writeTextFileSync(path, raised);
   for (const start of ["first", "second"]) {
     await using running = await site.start(-1);
     for (const agent of ["keyed", "plain"]) {
