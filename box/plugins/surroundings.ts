@@ -41,24 +41,19 @@ export async function withSurroundings(
     return by === undefined ? [] : [{ name, by }];
   });
   const replayed = Object.entries(definition.derived?.replayed ?? {});
-  if (!hasIndex && queued.length + replayed.length === 0) return definition;
+  const isAnalysedNow = queued.length + replayed.length > 0;
+  if (!hasIndex && !isAnalysedNow) return definition;
   const [code, reach] = await Promise.all([read(), import("./reach/analysis.ts")]);
   const surroundings = surroundingsOf(code, env ?? unlessThrown(() => Deno.env.toObject()) ?? {});
   const { exact, locale } = surroundings;
   // The syntax trees are not kept, and a start with unchanged files needs none for its index.
   const analyse = (): Analysis => new reach.Analysis(surroundings);
-  // A program may be large, and its analysis would hardly tell more of `apply` than `exact` does.
-  const isAnalysedNow = queued.length > 0 || (replayed.length > 0 && !code.isProgram);
   const analysis = isAnalysedNow ? analyse() : undefined;
   const queueDigests = new Map(queued.flatMap(({ name, by }) => {
     const code = analysis?.codeOf(by, ["activities", name, "queue", "by"]);
     return code === undefined || code.isSelfContained ? [] : [[name, code.digest]];
   }));
-  const applyDigests = replayed.map(([name, own]) =>
-    code.isProgram
-      ? reach.digestOfClosed(own) ?? digestOf([String(own), exact])
-      : analysis?.codeOf(own, [name], false).digest
-  );
+  const applyDigests = replayed.map(([name, own]) => analysis?.codeOf(own, [name], false).digest);
   let fields = hasIndex ? analysis?.fieldsOf(definition) : undefined;
   const indexSource = {
     exact,

@@ -16,7 +16,7 @@ import { fieldNamesOf, narrowedToField, readsOf } from "./fields.ts";
 import { Modules } from "./modules.ts";
 import { findOption, type OptionQuery } from "./option.ts";
 import { outlineOf } from "./outline.ts";
-import { languageNames, type Reach, reachOf } from "./reach.ts";
+import { languageNames, reachOf } from "./reach.ts";
 
 /** All that a definition may depend on. */
 export interface Surroundings extends Pick<IndexSource, "exact" | "locale"> {
@@ -43,31 +43,24 @@ function parseFunction(text: string): FunctionNode | undefined {
     nodesOf("method.js", `({ ${text} })`).find(isFunction);
 }
 
-/** The digest of a function that names only the language's own objects; undefined for any other. */
-export function digestOfClosed(code: unknown): number | undefined {
-  const parsed = parseFunction(String(code));
-  const outline = parsed && outlineOf(parsed);
-  const isClosed = outline?.types.has("ThisExpression") === false &&
-    outline.outerNames.every(({ name }) => languageNames.has(name));
-  return isClosed ? digestOf(outline.words.join(" ")) : undefined;
-}
-
 export class Analysis {
   readonly #surroundings: Surroundings;
-  /** Undefined if a file cannot be parsed. */
+  /** Undefined if a file cannot be parsed, and for a program, which may take minutes to parse. */
   readonly #parsed: { readonly modules: Modules; readonly effects: LoadEffects } | undefined;
-  /** The reach of the effects that change the language's own objects. */
-  readonly #patches: Reach | undefined;
+  /** Whether the code may change the language's own objects when it loads. */
+  readonly #mayPatch: boolean;
   /** The names of the language that no variable of the user hides. */
   readonly #plainNames: ReadonlySet<string>;
   #whole: number | undefined;
 
   constructor(surroundings: Surroundings) {
-    const modules = unlessThrown(() => new Modules(surroundings.file, surroundings.files));
+    const { file, files, isPlugin } = surroundings;
+    const modules = isPlugin ? unlessThrown(() => new Modules(file, files)) : undefined;
     const parsed = modules && { modules, effects: new LoadEffects(modules) };
     this.#surroundings = surroundings;
     this.#parsed = parsed;
-    this.#patches = parsed && reachOf(parsed.modules, parsed.effects, { codes: [], variables: [] });
+    const patches = parsed && reachOf(parsed.modules, parsed.effects, { codes: [], variables: [] });
+    this.#mayPatch = isPlugin && patches?.words.length !== 0;
     const isHidden = (name: string) =>
       modules?.all.some(({ outline, variables, imports }) =>
         outline.declared.has(name) || variables.has(name) || imports.has(name)
@@ -110,7 +103,7 @@ export class Analysis {
     const text = outline?.words.join(" ") ?? "";
     // Through `this`, a function can reach all options.
     const hasThis = outline?.types.has("ThisExpression") ?? true;
-    const usesOuterNames = hasThis || this.#patches?.words.length !== 0 ||
+    const usesOuterNames = hasThis || this.#mayPatch ||
       outline?.outerNames.some(({ name }) => !this.#plainNames.has(name)) !== false;
     if (!usesOuterNames && !localName.test(text)) {
       return { digest: digestOf(text), reads, usesOuterNames, isSelfContained: true };
@@ -125,8 +118,8 @@ export class Analysis {
 
   /** The digest of what an option can reach; undefined if that is in doubt. */
   #digestOfOption(query: OptionQuery): number | undefined {
-    const { isPlugin, files, packages, variablesIn } = this.#surroundings;
-    if (this.#parsed === undefined || !isPlugin) return undefined;
+    const { files, packages, variablesIn } = this.#surroundings;
+    if (this.#parsed === undefined) return undefined;
     const { modules, effects } = this.#parsed;
     const option = findOption(modules, effects, query);
     const reach = option && reachOf(modules, effects, option);
