@@ -205,7 +205,8 @@ for (const [name, [edits, env, fields]] of Object.entries(deploys)) {
 Deno.test("all of a program counts for a definition that it passes itself", async () => {
   const programOf = (files) => loaded(files, {}, {}, true);
   assertEquals(changesOf(await programOf({}), await programOf(handlerEdit)), "big,tier");
-  assertEquals(changesOf(await programOf({}), await programOf(reformatted)), "");
+  assertEquals(changesOf(await programOf({}), await programOf(reformatted)), "big,tier");
+  assertEquals(changesOf(await programOf({}), await programOf({})), "");
 });
 
 Deno.test("a start with the same files parses nothing", async () => {

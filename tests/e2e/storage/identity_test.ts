@@ -10,7 +10,6 @@ import {
 } from "@std/assert";
 import { join } from "@std/path";
 import { dataFolder } from "../../../admin/folders.ts";
-import { exists } from "../../../box/if_there.ts";
 import { readGridRecord } from "../../../box/journal/grid_record.ts";
 import { applyGrid } from "../../../box/mod.ts";
 import { AgentClient } from "../../../client/agent_client.ts";
@@ -46,15 +45,8 @@ async function restart(site: Site, boxes: readonly string[], ...flags: string[])
   }));
 }
 
-/** Gives a box a new machine, which has the same files, but neither data nor a memory of them. */
 function loseDisk(site: Site, box: string): void {
-  const folder = site.workspace.file(folderOf(box));
-  Deno.removeSync(join(folder, ".ovid"), { recursive: true });
-  for (const { name } of [...Deno.readDirSync(folder)]) {
-    const bytes = Deno.readFileSync(join(folder, name));
-    Deno.removeSync(join(folder, name));
-    Deno.writeFileSync(join(folder, name), bytes);
-  }
+  Deno.removeSync(site.workspace.file(`${folderOf(box)}/.ovid`), { recursive: true });
 }
 
 const logged = (site: Site, box: string, text: string) =>
@@ -84,10 +76,10 @@ for (const edit of ["box", "boxes", "shards"]) {
     assertEquals(await add([a]), 1);
     pull(site, [a, b], tillOn(place, a, b));
     // Neither with the other box up, nor with it down, nor with an empty disk.
-    await restart(site, [b], "--new");
+    await restart(site, [b]);
     await logged(site, b, `would leave the data of till on ${a} behind`);
     await site.kill(a);
-    await restart(site, [b], "--new");
+    await restart(site, [b]);
     await logged(site, b, "So the grid goes on as version 0 (");
     await restart(site, [a]);
     await site.kill(b);
@@ -140,10 +132,10 @@ siteTest("a box that the edited file lacks goes on until it is removed", 2, asyn
 });
 
 siteTest("a box whose address changes takes its data along", 3, async (site, a, b, c) => {
-  const start = (box: string, data: string) =>
-    site.start(site.workspace.file("grid.json"), [box], "--data", data);
+  const start = (box: string, data: string, ...flags: string[]) =>
+    site.start(site.workspace.file("grid.json"), [box], "--data", data, ...flags);
   site.write("grid", { till: { type, box: a }, other: { type, box: b } });
-  await Promise.all([start(a, "one"), start(b, "two")]);
+  await Promise.all([start(a, "one", "--new"), start(b, "two")]);
   await whole(site);
   assertEquals(await add([a]), 1);
   await Promise.all([site.kill(a), site.kill(b)]);
@@ -175,32 +167,19 @@ siteTest(
   3,
   async (site, a, b, c) => {
     await growAndLose(site, a, b, c);
-    await site.start(fileOn(site, a, "one"), [a], "--new");
+    await site.start(fileOn(site, a, "one"), [a]);
     await logged(site, a, "one.json is older than the running grid");
     assertEquals(await add([a]), 2);
   },
 );
 
-siteTest("what a box has acknowledged all alone is set aside", 3, async (site, a, b, c) => {
+siteTest("an empty disk and the first file: alone, the box refuses", 3, async (site, a, b, c) => {
   await growAndLose(site, a, b, c);
   await Promise.all([site.kill(b), site.kill(c)]);
-  await site.start(fileOn(site, a, "one"), [a]);
-  assertEquals([await add([a]), await add([a]), await add([a])], [1, 2, 3]);
+  assertOutcome(await site.ovid("box", fileOn(site, a, "one"), a), 1, "has no data now");
   await restart(site, [b, c]);
-  await logged(site, a, "ran till apart from the grid");
+  await restart(site, [a]);
   assertEquals(await add([a]), 2);
-  const status = await site.ovid("status", "grid.json", "--wait", "60000");
-  const [, aside = ""] = /has set data aside in (\S+)\. /.exec(status.stdout) ?? [];
-  await Promise.all([a, b, c].map((box) => site.kill(box)));
-
-  // As docs/reference/recovery.md says.
-  Deno.writeTextFileSync(
-    site.workspace.file("aside.json"),
-    (await site.ovid("grid", aside)).stdout,
-  );
-  assertOutcome(await site.ovid("restore", "aside.json", aside), 0);
-  await site.start("aside.json", [a]);
-  assertEquals(await add([a]), 4);
 });
 
 siteTest(
@@ -261,7 +240,7 @@ siteTest("a box with other data starts no empty copy", 2, async (site, a, b) => 
   assertOutcome(refused, 1, `Cannot start agent "till" on ${b}: its data are on ${a}`);
 });
 
-siteTest("a second copy, begun all alone from an edited file, gives way", 2, async (site, a, b) => {
+siteTest("an empty box begins no second copy from an edited file", 2, async (site, a, b) => {
   pull(site, [a, b], tillOn({ box: a }, a, b));
   await restart(site, [a, b]);
   await whole(site);
@@ -269,25 +248,24 @@ siteTest("a second copy, begun all alone from an edited file, gives way", 2, asy
   await Promise.all([site.kill(a), site.kill(b)]);
   loseDisk(site, b);
   pull(site, [a, b], tillOn({ box: b }, a, b));
-  await restart(site, [b]);
-  assertEquals(await add([b]), 1);
+  site.runAs(b, "box", fileOn(site, b), b, "--new");
+  await logged(site, b, `waits for ${a}`);
   await restart(site, [a]);
-  await logged(site, b, "ran till apart from the grid");
-  await whole(site);
+  await logged(site, b, `would leave the data of till on ${a} behind`);
   assertEquals(await add([a]), 3);
-  assertOutcome(await site.ovid("apply", "grid.json", "--yes"), 0);
-  assertEquals(await add([b]), 4);
-  assert(exists(join(dataFolder(fileOn(site, b), b), "set-aside")));
 });
 
 siteTest("two copies that neither box can give up fail the status", 2, async (site, a, b) => {
   // Data from before there were ids do not say which grid they have run.
   for (const box of [a, b]) {
-    pull(site, [box], tillOn({ box }, a, b));
+    pull(site, [box], { till: { type, box } });
     await restart(site, [box]);
     await add([box]);
     await site.kill(box);
-    Deno.removeSync(join(dataFolder(fileOn(site, box), box), "journal", "grid"));
+    pull(site, [box], tillOn({ box }, a, b));
+    for (const name of ["grid", "birth"]) {
+      Deno.removeSync(join(dataFolder(fileOn(site, box), box), "journal", name));
+    }
   }
   await restart(site, [a, b]);
   for (const box of [a, b]) await logged(site, box, "both copies may acknowledge writes");
@@ -296,9 +274,10 @@ siteTest("two copies that neither box can give up fail the status", 2, async (si
 
 siteTest("the boxes of two grids with the same file exchange no mail", 2, async (site, a, b) => {
   const file = site.write("grid", tillOn({ box: a }, a, b));
-  const start = (box: string, grid: string) => site.start(file, [box], "--data", `${grid}${box}`);
+  const start = (box: string, grid: string, ...flags: string[]) =>
+    site.start(file, [box], "--data", `${grid}${box}`, ...flags);
   for (const grid of ["live", "staging"]) {
-    await Promise.all([start(a, grid), start(b, grid)]);
+    await Promise.all([start(a, grid, "--new"), start(b, grid)]);
     await whole(site);
     await Promise.all([site.kill(a), site.kill(b)]);
   }

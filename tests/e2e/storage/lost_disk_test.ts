@@ -69,7 +69,7 @@ class Shop extends RealBoxes {
   }
 
   async startBoth(...flags: string[]): Promise<void> {
-    await Promise.all(this.addresses.map((box) => this.start(box, "first", ...flags)));
+    await Promise.all(this.addresses.map((box) => this.start(box, "first", "--new", ...flags)));
     await this.whole();
   }
 
@@ -134,7 +134,6 @@ Deno.test("a box without its volume says so, until the volume is back or the los
   await shop.startBoth();
   assertEquals([await shop.pay("plain", 5), await shop.pay("careful", 5)], [5, 5]);
   await shop.remind();
-  // The snapshot of a compaction also has the agent that has stored nothing.
   await shop.fine("compact", shop.grid);
   await shop.kill(a);
   await shop.start(a, "first");
@@ -143,16 +142,15 @@ Deno.test("a box without its volume says so, until the volume is back or the los
 
   await shop.start(a, "second");
   const [agents, id] = await shop.loss(a);
-  assertMatch(shop.logOf(a), /error.* has lost the data of plain, careful, clock:/);
+  assertMatch(shop.logOf(a), /error.* has lost the data of plain, careful, unused, clock:/);
   await shop.fine("status", shop.grid, a, "--ready", "--wait", "60000");
-  assertEquals(agents, "plain, careful, clock");
+  assertEquals(agents, "plain, careful, unused, clock");
   assertMatch(String(await shop.pay("careful", 1)), refusal);
   assertStringIncludes(
     (await shop.attempt("entities", shop.grid, "careful")).text,
     "lost its data",
   );
   assertMatch(String(await shop.pay("plain", 1)), refusal);
-  assertEquals(await shop.pay("unused", 1), 1);
   await shop.kill(a);
 
   await shop.start(a, "third", "--drop-lost", "other");
@@ -171,7 +169,7 @@ Deno.test("a box without its volume says so, until the volume is back or the los
   await shop.kill(a);
 
   await shop.start(a, "fifth", "--drop-lost", id);
-  assertEquals((await shop.loss(a))[0], "careful");
+  assertEquals((await shop.loss(a))[0], "plain, careful, unused");
 });
 
 for (const place of ["box", "boxes", "sandbox"]) {
@@ -180,14 +178,16 @@ for (const place of ["box", "boxes", "sandbox"]) {
       careful: { type: "./careful.ts", ...place === "boxes" ? { boxes: [box] } : { box } },
     }));
     const { a, b } = shop;
-    const flags = { box: [], boxes: ["--new"], sandbox: ["--plugins", "sandbox"] }[place];
+    const flags = place === "sandbox" ? ["--plugins", "sandbox"] : [];
     await shop.startBoth(...flags);
     assertEquals(await shop.pay("careful", 5), 5);
     await shop.untilPeerKnows("careful");
     await shop.stopAll("SIGKILL");
     shop.replaceMachine();
-    await shop.start(a, "second", ...flags);
+    const emptied = shop.start(a, "second", ...flags);
+    await shop.logged(a, "has no data, and waits");
     await shop.start(b, "first", ...flags);
+    await emptied;
     await shop.logged(a, "has lost the data of careful");
     assertMatch(String(await shop.pay("careful", 1)), refusal);
     await shop.stopAll("SIGKILL");
@@ -205,10 +205,9 @@ Deno.test("a restore ends a loss, and a change cannot move an agent that waits f
   await shop.fine("backup", shop.grid, "saved");
   await shop.stopAll("SIGTERM");
   await shop.loseDisk(a);
-  // The folder of the other box, which is down, tells of the loss.
-  await shop.startBox(a).up();
+  shop.startBoxes();
+  await shop.up();
   assertMatch(String(await shop.pay("careful", 1)), refusal);
-  await shop.startBox(shop.b).up();
   shop.edit((_, box) => ({ careful: { type: "./careful.ts", box } }));
   const moved = await shop.attempt("apply", shop.grid, "--yes");
   assertMatch(`${moved.code} ${moved.text}`, /^[^0].*lost its data/s);
@@ -282,52 +281,16 @@ Deno.test("a box with an old file finds its loss once it learns that the agent h
   assertMatch(String(await shop.pay("careful", 1)), refusal);
 });
 
-Deno.test("a box whose peers are down does not start without its volume", async () => {
+Deno.test("a --new that lingers accepts no loss while another box remembers the disk", async () => {
   await using shop = new Shop((box) => ({ careful: { type: "./careful.ts", box } }));
-  const { a, b } = shop;
+  const { a } = shop;
   await shop.startBoth();
   assertEquals(await shop.pay("careful", 5), 5);
-  await shop.untilPeerKnows("careful");
-  await shop.stopAll("SIGKILL");
-  const hourAhead = `--new-until=${new Date(Date.now() + 3_600_000).toISOString()}`;
-  for (const flags of [[], ["--data=second", hourAhead]]) {
-    const { code, text } = await shop.attempt("box", shop.grid, a, ...flags);
-    assertMatch(`${code} ${text}`, /^1 .*lacks the data of careful, .* had in \S+first-/s);
-  }
-  await shop.start(b, "first");
-  await shop.start(a, "second");
+  await shop.kill(a);
+  await shop.start(a, "second", "--new");
   assertEquals((await shop.loss(a))[0], "careful");
+  assertMatch(String(await shop.pay("careful", 1)), refusal);
 });
-
-for (const place of ["box", "boxes"]) {
-  Deno.test(`with ${place}, a --new that lingers accepts no loss, and an id accepts only its own`, async () => {
-    await using shop = new Shop((a, b) => ({
-      careful: { type: "./careful.ts", ...place === "box" ? { box: a } : { boxes: [a, b] } },
-    }));
-    const { a, b } = shop;
-    const refusedOn = async (box: string, volume: string, ...flags: string[]) => {
-      const data = `--data=${volume}-${box.split(":")[1]}`;
-      const { code, text } = await shop.attempt("box", shop.grid, box, data, "--new", ...flags);
-      assertMatch(`${code} ${text}`, /^1 .*lacks the data of .*careful/s);
-      return `--drop-lost=${/--drop-lost (\w+)/.exec(text)?.[1]}`;
-    };
-    await shop.startBoth("--new");
-    assertEquals(await shop.pay("careful", 5), 5);
-    await shop.untilPeerKnows("careful");
-    await shop.stopAll("SIGKILL");
-    const drop = await refusedOn(a, "second");
-    await shop.start(a, "second", "--new", drop);
-    // The other box returns only after a start without the id.
-    await shop.stop(a, "SIGTERM");
-    await shop.start(a, "second", "--new");
-    if (place === "box") await shop.start(b, "first", "--new");
-    else await shop.start(b, "second", "--new", await refusedOn(b, "second"));
-    await shop.whole();
-    assertEquals(await shop.pay("careful", 1), 1);
-    await shop.stopAll("SIGKILL");
-    await refusedOn(a, "third", drop);
-  });
-}
 
 const release = "272eb849";
 

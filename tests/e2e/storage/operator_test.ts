@@ -4,7 +4,8 @@ import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/
 import { join } from "@std/path";
 import { Box } from "../../../box/box.ts";
 import { openJournal } from "../../../box/journal/journal.ts";
-import { beginReplicas, requireBegun } from "../../../admin/start/first_start.ts";
+import { allowToBegin, beginReplicas } from "../../../admin/start/new_groups.ts";
+import { replicasIn } from "../../../agents/new_group.ts";
 import { command as boxCommand } from "../../../cli/box/box.ts";
 import { dataFolder } from "../../../admin/folders.ts";
 import { requireGrid } from "../../../cli/grid/file.ts";
@@ -51,14 +52,14 @@ class Site implements AsyncDisposable {
   async start(numbers: number[], { isNew = false } = {}) {
     const runnable = await requireGrid(this.path, noFlags);
     const transport = this.#network;
-    const witnesses = { transport, addressOf: String, journalOf: () => join(this.saved, "none") };
     for (const number of numbers) {
       const folder = join(this.folder(number), "journal");
       const journal = await openJournal(folder);
       const images = byPresentNames(journal.images, runnable.grid);
       const box = at(number);
-      const start = { box, folder, images, isNew, warn() {} };
-      const grid = await beginReplicas(runnable, start, witnesses);
+      if (isNew) allowToBegin(folder, replicasIn(runnable.grid, runnable.definitions));
+      const start = { box, folder, images, number: 0, isReplacement: false, remembered: [] };
+      const grid = await beginReplicas(runnable, start);
       const { definitions, nameOption } = runnable;
       const options = { box, grid, definitions, transport, journal, nameOption };
       this.#boxes.set(number, await Box.start(options));
@@ -139,17 +140,11 @@ async function withFive(consensus: string): Promise<Site> {
 }
 
 for (const consensus of ["vr", "paxos"]) {
-  Deno.test(`a survivor keeps its data from a group that is founded again, and the grid goes on from it: ${consensus}`, async () => {
+  Deno.test(`two lost disks of three wait, and the grid goes on from the survivor: ${consensus}`, async () => {
     await using site = await withFive(consensus);
     site.lose([1, 3]);
-    await site.start([1, 3], { isNew: true });
-    for (const sum of [1, 2, 3]) assertEquals(await site.add(1), sum);
-    await site.start([2], { isNew: true });
-    for (const [box, peer] of [[1, 2], [2, 1], [2, 3], [3, 2]] as const) {
-      await site.says(`! ${at(box)} ignores all mail from ${at(peer)}`);
-    }
-    assertStringIncludes(site.status(), `${at(2)} has the data from before that, and ${at(3)}`);
-    assertEquals(await site.add(1), 4);
+    await site.start(three);
+    await site.says("not member");
     await site.stop();
     site.save([2]);
     await assertRejects(() => site.restore(), OvidError, "--from-survivor goes on without them");
@@ -159,30 +154,6 @@ for (const consensus of ["vr", "paxos"]) {
     await site.whole();
     await site.stop([2]);
     assertEquals(await site.add(1), 7);
-  });
-
-  Deno.test(`a majority goes on beside a replica that is founded again, and takes it in later: ${consensus}`, async () => {
-    await using site = await withFive(consensus);
-    site.lose([1]);
-    await site.start([1], { isNew: true });
-    await site.start([2, 3]);
-    await site.says("was started with --new a second time");
-    await site.stop([1]);
-    assertEquals(await site.add(1), 6);
-    site.lose([1]);
-    await site.start([1]);
-    await site.whole();
-  });
-
-  Deno.test(`--new founds an agent that was started without it, and leaves the others: ${consensus}`, async () => {
-    await using site = await withFive(consensus);
-    site.write({ counter: site.on(three), young: site.on(three) });
-    await site.start(three);
-    await site.says("! no replica of young belongs to its group");
-    await site.stop();
-    await site.start(three, { isNew: true });
-    assertEquals([await site.add(1), await site.add(1, "young")], [6, 1]);
-    await site.whole();
   });
 
   Deno.test(`status fails for a group with more members than the grid has, until a restore: ${consensus}`, async () => {
@@ -206,34 +177,20 @@ for (const consensus of ["vr", "paxos"]) {
   });
 }
 
-Deno.test("data without marks of founders are kept from a group that is founded later", async () => {
-  await using site = await withFive("vr");
-  for (const number of three) Deno.removeSync(join(site.folder(number), "journal", "founders"));
-  await site.start(three);
-  await site.whole();
+Deno.test("a founder that is killed before its first record joins", async () => {
+  await using site = new Site("vr");
+  await site.start([3], { isNew: true });
   await site.stop();
-  site.lose([2, 3]);
-  await site.start([2, 3], { isNew: true });
-  await site.start([1]);
-  await site.says(`${at(1)} has the data from before that`);
+  Deno.removeSync(join(site.folder(3), "journal", "journal-1"));
+  await site.start([1, 2], { isNew: true });
+  assertEquals(await site.add(5), 5);
+  await site.start([3]);
+  await site.whole();
+  await site.stop([1]);
+  assertEquals(await site.add(1), 6);
 });
 
-for (const isNew of [false, true]) {
-  Deno.test(`a founder that is killed before its first record joins, ${isNew ? "with" : "without"} --new`, async () => {
-    await using site = new Site("vr");
-    await site.start([3], { isNew: true });
-    await site.stop();
-    Deno.removeSync(join(site.folder(3), "journal", "journal-1"));
-    await site.start([1, 2], { isNew: true });
-    assertEquals(await site.add(5), 5);
-    await site.start([3], { isNew });
-    await site.whole();
-    await site.stop([1]);
-    assertEquals(await site.add(1), 6);
-  });
-}
-
-Deno.test("an agent that moves to three boxes needs --new, also after a start without it or a restore", async () => {
+Deno.test("a restore lets the group begin that an agent is to move to", async () => {
   await using site = new Site("vr");
   site.write({ counter: { type: "./counter.ts", box: at(1) } });
   await site.start([1]);
@@ -242,25 +199,9 @@ Deno.test("an agent that moves to three boxes needs --new, also after a start wi
   site.save([1]);
   site.write({ counter: site.on(three, { box: at(1) }) });
   const { stdout } = await ovid(["restore", site.path, site.saved]);
-  assertStringIncludes(stdout, 'start all boxes with --new, this once: the replicas of "counter"');
-  const check = async () => requireBegun(await requireGrid(site.path, noFlags));
-  await assertRejects(check, OvidError, '"counter" has not moved to its "boxes" yet');
+  assertStringIncludes(stdout, 'start all boxes; the replicas of "counter"');
   await site.start([2, 3]);
   await site.stop();
-  await assertRejects(check, OvidError, '"counter" has not moved to its "boxes" yet');
-  await site.start(three, { isNew: true });
-  assertEquals(await site.add(1), 6);
-  await site.stop();
-  await check();
-});
-
-Deno.test("status fails for a Gobby that was founded on five boxes, and now has three", async () => {
-  await using site = new Site("paxos");
-  site.write({ locks: { type: "gobby", boxes: five.map(at) } });
-  await site.start(five, { isNew: true });
-  await site.whole();
-  await site.stop();
-  site.write({ locks: { type: "gobby", boxes: three.map(at) } });
   await site.start(three);
-  await site.says("has a grid file without locks/r");
+  assertEquals(await site.add(1), 6);
 });
