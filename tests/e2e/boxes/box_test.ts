@@ -131,27 +131,16 @@ Deno.test("ovid box begins a group without --new only where no box has run", asy
   using workspace = new Workspace().copy("examples", "vr_kv");
   const args = ["box", workspace.file("grid.json")];
   const wipe = () => Deno.removeSync(workspace.file(".ovid"), { recursive: true });
-  Deno.mkdirSync(workspace.file(".ovid"));
-  const unsure = await ovid(args);
-  assertEquals([unsure.code, unsure.stdout], [2, ""]);
-  assertStringIncludes(unsure.stderr, "use --new for the first start only");
-  wipe();
   const first = await ovid(args, { stdin: "SET a 1\n" });
   assertEquals([first.code, first.stdout], [0, '{"kind":"stored"}\n'], first.stderr);
   const second = await ovid(args, { stdin: "GET a\n" });
   assertEquals([second.code, second.stdout], [0, '{"kind":"value","value":"1"}\n'], second.stderr);
 
   wipe();
-  const refusal = async (flag: string) => {
-    const { code, stderr } = await ovid([...args, flag]);
-    assertEquals([code, existsSync(workspace.file(".ovid"))], [1, false], stderr);
-    return `--drop-lost=${/To begin empty, add --drop-lost (\S+)/.exec(stderr)?.[1]}`;
-  };
-  const drop = await refusal("--new");
-  const anew = await ovid([...args, drop], { stdin: "SET a 2\n" });
+  const { code, stderr } = await ovid(args);
+  assertEquals([code, existsSync(workspace.file(".ovid"))], [2, false], stderr);
+  const anew = await ovid([...args, "--new"], { stdin: "SET a 2\n" });
   assertEquals([anew.code, anew.stdout], [0, '{"kind":"stored"}\n'], anew.stderr);
-  wipe();
-  await refusal(drop);
 });
 
 Deno.test("ovid box says of a replica with an empty disk what it waits for", async () => {
@@ -160,8 +149,8 @@ Deno.test("ovid box says of a replica with an empty disk what it waits for", asy
   const box = Object.values<{ type: string; box: string }>(JSON.parse(Deno.readTextFileSync(grid)))
     .find((agent) => agent.type === "vr_replica")?.box ?? "";
   await using running = new Running(["box", grid, box]);
-  await eventually("its warning", () => running.stderr.includes("start them with --new"));
-  assertStringIncludes(running.stderr, "vr.standing_by");
+  await eventually("its warning", () => running.stderr.includes("a new grid begins once"));
+  assertStringIncludes(running.stderr, "waits for 127.0.0.1:");
 });
 
 Deno.test("ovid box with several terminals lists them, and --attach chooses one", async () => {

@@ -103,8 +103,6 @@ export class Servers implements AsyncDisposable {
     this.#addresses = this.ports.map((port) => `127.0.0.1:${port}` as BoxId);
     this.#boxes = new RealBoxes({ boxes: this.#addresses });
     this.workspace = this.#boxes.workspace;
-    // Tests use the same ports one after another, and the machine remembers a group by them.
-    this.#boxes.env = { XDG_STATE_HOME: this.workspace.file("state") };
     this.members = this.#addresses.join(",");
     for (let a = 0; a < count; a++) {
       for (let b = 0; b < count; b++) {

@@ -51,7 +51,7 @@ Deno.test("ovid vr server and client serve go-vsr's commands, over a kill -9 of 
   assertStringIncludes(bad.stdout, '{"error": "expected GET KEY');
 });
 
-Deno.test("ovid vr server refuses to come back without its disk, and flags that contradict", async () => {
+Deno.test("ovid vr server waits without its disk, and refuses flags that contradict", async () => {
   await using servers = new Servers(1);
   const server = servers.start(0);
   await eventually("its start", () => server.stderr.includes("up, seed"));
@@ -62,8 +62,7 @@ Deno.test("ovid vr server refuses to come back without its disk, and flags that 
   );
   await Deno.remove(servers.workspace.file(`.ovid/vr/${group}/0`), { recursive: true });
   const again = servers.start(0);
-  assertEquals((await again.end()).code, 1, again.stderr);
-  assertStringIncludes(again.stderr, "must not come back as itself");
+  await eventually("its warning", () => again.stderr.includes("has no data, and waits"));
   for (
     const args of [
       ["server", "--id", "0"],
@@ -90,16 +89,13 @@ Deno.test("ovid vr server founds no second group in another folder, and rejoins 
   for (let id = 0; id < 3; id++) await servers.running[id].up();
   for (let id = 0; id < 3; id++) await servers.kill(id);
   const elsewhere = servers.workspace.file("elsewhere");
-  const refused = servers.start(0, "--data", elsewhere);
-  assertEquals((await refused.end()).code, 1, refused.stderr);
-  assertStringIncludes(refused.stderr, "Start it with --data");
+  for (const id of [0, 1]) servers.start(id, "--data", `${elsewhere}-new${id}`, "--new");
+  await eventually("the wait", () => servers.running[0].stderr.includes("a new grid begins once"));
 
   // The two groups of an operator who insists stay apart.
-  const home = servers.workspace.file(".ovid");
-  Deno.renameSync(home, `${home}-away`);
-  for (const id of [0, 1]) servers.start(id, "--data", `${elsewhere}-new${id}`, "--new");
+  servers.start(2, "--data", `${elsewhere}-new2`);
   assertEquals(await ask("SET a 2\n"), '{"result": "2"}\n');
-  Deno.renameSync(`${home}-away`, home);
+  await servers.kill(2);
   const third = servers.start(2);
   await eventually("the objection", () => third.stderr.includes("ignores all mail from"));
   await servers.kill(0);
@@ -147,22 +143,15 @@ Deno.test("the client library, bundled, works from Node", async () => {
   assertEquals([stdout, code], ["node false\n", 0], stderr);
 });
 
-Deno.test("ovid vr server begins empty after a loss only with the id of that loss", async () => {
+Deno.test("ovid vr server begins empty again with --new, and refuses that on its data", async () => {
   await using servers = new Servers(1);
   const ask = async (stdin: string) =>
     (await ovid(["vr", "client", "-members", servers.members], { stdin })).stdout;
-  const dropAfterLoss = async (...flags: string[]) => {
-    await servers.kill(0);
-    Deno.removeSync(servers.workspace.file(".ovid"), { recursive: true });
-    const refused = servers.start(0, "--new", ...flags);
-    assertEquals((await refused.end()).code, 1, refused.stderr);
-    assertStringIncludes(refused.stderr, "are gone from");
-    return `--drop-lost=${/--drop-lost (\w+)/.exec(refused.stderr)?.[1]}`;
-  };
+  await servers.start(0).up();
+  await ask("SET a 1\n");
+  await servers.kill(0);
+  assertEquals((await servers.start(0, "--new").end()).code, 2);
+  Deno.removeSync(servers.workspace.file(".ovid"), { recursive: true });
   await servers.start(0, "--new").up();
-  assertEquals(await ask("SET a 1\n"), '{"result": "1"}\n');
-  const drop = await dropAfterLoss();
-  await servers.start(0, drop).up();
-  assertEquals(await ask("SET a 2\n"), '{"result": "2"}\n');
-  await dropAfterLoss(drop);
+  assertEquals(await ask("CAS a 1 2\nGET a\n").then((text) => text.includes("2")), false);
 });

@@ -263,9 +263,7 @@ siteTest("two copies that neither box can give up fail the status", 2, async (si
     await add([box]);
     await site.kill(box);
     pull(site, [box], tillOn({ box }, a, b));
-    for (const name of ["grid", "birth"]) {
-      Deno.removeSync(join(dataFolder(fileOn(site, box), box), "journal", name));
-    }
+    Deno.removeSync(join(dataFolder(fileOn(site, box), box), "journal", "grid"));
   }
   await restart(site, [a, b]);
   for (const box of [a, b]) await logged(site, box, "both copies may acknowledge writes");

@@ -30,11 +30,12 @@ export async function killAll({ machines, report }: World): Promise<void> {
 }
 
 /** docs/reference/recovery.md, "A lost disk". */
-export async function loseDisk({ machines, report }: World, box: string): Promise<void> {
-  report(`${box} loses its disk`);
+export async function loseDisk({ machines, random, report }: World, box: string): Promise<void> {
+  const flags = choose(random, [[], ["--new"]]);
+  report(`${box} loses its disk${flags.length > 0 ? ", and starts with --new" : ""}`);
   await machines.stop(box, "SIGKILL");
   remove(machines.path(box));
-  machines.start(box);
+  machines.start(box, ...flags);
 }
 
 /** docs/reference/recovery.md, "A folder that was set back". */

@@ -15,11 +15,10 @@ async function restore({ machines, load }: World, grid: Grid, ...source: string[
   remove(machines.path("operator", ".ovid"));
   machines.grid = grid;
   machines.install("operator");
-  const output = await machines.ovid("restore", "grid.json", ...source);
-  const flags = output.includes("without --new") ? [] : ["--new"];
+  await machines.ovid("restore", "grid.json", ...source);
   for (const box of machines.boxes) {
     cpSync(machines.dataOf(box, "operator"), machines.dataOf(box), { recursive: true });
-    machines.start(box, ...flags);
+    machines.start(box);
   }
   remove(machines.path("operator", ".ovid"));
   await load.follow(machines.boxes);

@@ -1,9 +1,9 @@
 // A box that starts without its volume, by "A lost disk" in docs/reference/recovery.md.
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { apply } from "./changes.ts";
 import { checkService } from "./checks.ts";
-import { choose, newBox, onBox } from "./grid.ts";
+import { boxesOf, choose, newBox, onBox } from "./grid.ts";
 import { remove } from "./machines.ts";
 import { agents } from "./model.ts";
 import type { Operations, World } from "./world.ts";
@@ -19,17 +19,47 @@ async function drawVictim(world: World): Promise<string> {
   return box;
 }
 
-/** Starts a box that must find, all by itself, that it lacks the data of an agent. */
+/** Starts a box that must not run, and must say why. It waits for its peers, or ends if it has none. */
 async function assertRefused({ machines }: World, box: string): Promise<void> {
-  const running = machines.spawnBox(box);
+  await using running = machines.spawnBox(box);
   const isUp = () => running.stderr.includes("up, seed");
-  await machines.until(
-    "it starts or not",
-    () => isUp() || running.stderr.includes("To begin empty"),
-  );
+  const saysWhy = () => running.stderr.includes("has no data");
+  await machines.until("it starts or not", () => isUp() || saysWhy());
   assert(!isUp(), `${box} has started without its data:\n${running.stderr}`);
-  assertEquals((await running.end()).code, 1, running.stderr);
-  assertMatch(running.stderr, /lacks the data of/);
+}
+
+/** All boxes but one lose their volumes, and a script still has --new. */
+async function lingerOnEmptyDisks(world: World): Promise<void> {
+  const { machines, load, random, report } = world;
+  const survivor = choose(random, machines.grid.users.boxes ?? [machines.grid.users.box]);
+  const emptied = machines.boxes.filter((box) => box !== survivor);
+  await load.stop();
+  report(`all boxes start with --new, and only ${survivor} has its volume`);
+  await machines.stopBoxes("SIGKILL");
+  const refused = await machines.spawnBox(survivor, "--new").end();
+  assertEquals(refused.code, 2, refused.stderr);
+  const volumeOf = (box: string) => machines.path(box, "volume");
+  for (const box of emptied) Deno.renameSync(machines.dataOf(box), volumeOf(box));
+  for (const box of emptied) machines.start(box, "--new");
+  for (const box of emptied) {
+    const log = () => machines.processOf(box).stderr;
+    await machines.until(
+      `${box} waits or not`,
+      () => /a new grid begins once|up, seed/.test(log()),
+    );
+    const keepsData = agents.some((agent) =>
+      boxesOf({ [agent]: machines.grid[agent] }).includes(box)
+    );
+    assertEquals(log().includes("up, seed"), !keepsData, log());
+  }
+  for (const box of emptied) {
+    await machines.stop(box, "SIGKILL");
+    remove(machines.dataOf(box));
+    Deno.renameSync(volumeOf(box), machines.dataOf(box));
+  }
+  for (const box of machines.boxes) machines.start(box);
+  await machines.healthy();
+  load.start();
 }
 
 /** No other box runs, as in a grid of one box, or after a power cut. */
@@ -89,5 +119,6 @@ async function unmountVolume(world: World): Promise<void> {
 export const volumes: Operations = {
   unmountVolume: { run: unmountVolume },
   unmountOnlyDisk: { run: (world) => startAlone(world, "unmounted") },
+  lingerOnEmptyDisks: { run: lingerOnEmptyDisks },
   forgetDataFlag: { run: (world) => startAlone(world, "forgotten") },
 };
