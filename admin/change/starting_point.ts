@@ -31,7 +31,7 @@ import { gridFolder } from "../folders.ts";
 import { journalsIn } from "../offline/journals.ts";
 import type { LoadedGrid } from "../load.ts";
 import { holdingsIn } from "./disks.ts";
-import { mayHaveGoOvid } from "../start/data_boxes.ts";
+import { mayHaveGoOvid } from "../../core/grid/goovid_types.ts";
 import { findKeptVersion, type Kept } from "./kept_version.ts";
 import { sampleOf } from "./grid_poller.ts";
 import { type Account, type BoxAnswer, isOfOwnGrid } from "./box_answer.ts";

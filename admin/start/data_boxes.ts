@@ -8,18 +8,11 @@ import { realFiles } from "../../box/journal/files.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { isRestored } from "../../box/journal/origin.ts";
 import { isDataFile, readData } from "../../box/journal/recovery.ts";
-import type { Grid } from "../../core/grid/grid.ts";
+import { mayHaveGoOvid } from "../../core/grid/goovid_types.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { RunnableGrid } from "../load.ts";
 
 type Running = Pick<RunnableGrid, "grid" | "definitions">;
-
-/** The types that GoOvid has. */
-const goOvidType = /^(chat|dummy|kvs_(client|replica|tty)|paxos_(client|controller|replica))$/;
-
-/** Whether some boxes of a grid may be GoOvid's. These know no clients, so they are not asked. */
-export const mayHaveGoOvid = ({ agents }: Grid): boolean =>
-  agents.values().every(({ type }) => goOvidType.test(type));
 
 /** The boxes that store what somebody could miss. */
 export function dataBoxesOf({ grid, definitions }: Running): BoxId[] {

@@ -35,7 +35,8 @@ export async function initGrid(boxes: readonly BoxId[], options: InitOptions): P
   for (let round = 0, said = "";; round++) {
     const states = await Promise.all(boxes.map((box) => askState(reach, box, roster)));
     const having = (field: string) => boxes.filter((_, at) => field in (states[at] ?? {}));
-    const [running, silent] = [having("runs"), having("fault")];
+    const running = having("runs");
+    const silent = having("fault");
     if (roster === undefined && running.length > 0) {
       throw refusal(`it has begun already, and runs on ${running.join(", ")}`);
     }

@@ -7,7 +7,7 @@ import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { type Reached, readProgress } from "../../box/journal/progress.ts";
 import type { BoxId } from "../../core/id.ts";
 import { askBox, type BoxDialer } from "../change/ask_box.ts";
-import { mayHaveGoOvid } from "./data_boxes.ts";
+import { mayHaveGoOvid } from "../../core/grid/goovid_types.ts";
 import type { RunnableGrid } from "../load.ts";
 
 /**

@@ -33,6 +33,8 @@ function makeDescriptionSchema() {
       id: name,
       at: z.number(),
       agents: z.array(name),
+      /** Empty. A backup of 0.7.0 refuses a description without it, as during a rolling upgrade. */
+      founders: z.array(name).optional(),
     }).nullable(),
     /** The box's agents whose data went with an earlier disk, until an operator accepts that. */
     lost: z.array(name),
