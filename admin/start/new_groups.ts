@@ -4,7 +4,7 @@
 
 import { join } from "@std/path";
 import { asLost, asNew, foundersOf, replicasIn } from "../../agents/new_group.ts";
-import { groupName } from "../../box/groups.ts";
+import { groupName, groupsOf } from "../../box/groups.ts";
 import { readBirthRecord, writeBirthRecord } from "../../box/journal/birth_record.ts";
 import { type GridRecord, readGridRecord } from "../../box/journal/grid_record.ts";
 import { fingerprintOf } from "../../core/grid/change.ts";
@@ -90,18 +90,25 @@ export interface ReplicaStart {
   readonly isReplacement: boolean;
   /** The agents that have had data on this box, as other boxes remember. */
   readonly remembered: readonly string[];
+  /** Whether the grid is in the middle of a change. */
+  readonly isChanging?: boolean;
 }
 
 /** The grid that a box runs: only the replicas that may begin have the attr `bootstrap`. */
 export async function beginReplicas(
   { grid, definitions }: Running,
-  { box, folder, images, number, isReplacement, remembered }: ReplicaStart,
+  { box, folder, images, number, isReplacement, remembered, isChanging }: ReplicaStart,
 ): Promise<Grid> {
   const replicas = replicasIn(grid, definitions);
   const here = replicas.filter((replica) => replica.box === box);
-  const isLost = ({ id }: AgentEntry) =>
-    isReplacement || (remembered.includes(id) && !images.has(id));
-  const allowed = allowedIn(folder, number);
+  // No group can take in its only replica. That begins, and its box refuses calls until the loss is accepted.
+  const sole = isReplacement && !isChanging
+    ? groupsOf({ grid, definitions }).filter(({ length }) => length === 1).flat()
+    : [];
+  const isLost = (replica: AgentEntry) =>
+    !sole.includes(replica) &&
+    (isReplacement || (remembered.includes(replica.id) && !images.has(replica.id)));
+  const allowed = [...allowedIn(folder, number), ...sole.map(({ id }) => id)];
   let beginning = here.filter((replica) => allowed.includes(replica.id) && !isLost(replica));
   if (beginning.some(({ id }) => images.has(id))) {
     // This module brings VR, Paxos and Gobby's machine with it.

@@ -43,7 +43,7 @@ Deno.test("showMembers() says what to do if most disks are empty", () => {
   const lost = ["r1", "r2"].map((id) => replica(id, true, "lost"));
   const replicas = [...lost, replica("r3", true)];
   const shown = showMembers({ epoch: 0, primary: "r3", replicas });
-  assertStringIncludes(shown, "boxes, and start them with --new.");
+  assertStringIncludes(shown, 'Read "A lost majority"');
 });
 
 Deno.test("changedGroup() adds, removes and replaces", () => {

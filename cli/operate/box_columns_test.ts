@@ -11,7 +11,7 @@ const [headings] = tableOfBoxes([status]);
 
 /** The fields of a box's status that appear below the table, or only in the JSON. */
 const withoutColumn = `type awaits lacks statuses syncAgeMs room requests unstored replicas backup
-  heard founders objections remarks clock grid report restoredAgents hasHidden`.split(/\s+/);
+  objections remarks clock grid report restoredAgents hasHidden heard founders`.split(/\s+/);
 
 Deno.test("each field of a box's status has a column, or is known to have none", () => {
   const unshown = Object.keys(makeStatusSchema().shape).filter((field) => !read.has(field));
@@ -28,7 +28,7 @@ Deno.test("a status requires no new field", () => {
   assertEquals(
     required.map(([field]) => field).join(" "),
     "type box version upMs awaits lacks agents statuses queued held syncMs syncAgeMs requests " +
-      "replicas journalBytes heard founders objections remarks links report",
+      "replicas journalBytes objections remarks links report",
     "Make a new field optional, since boxes of the previous release do not send it",
   );
 });

@@ -69,12 +69,13 @@ for (const edit of ["box", "boxes", "shards"]) {
     const place = edit === "box"
       ? { box: b }
       : { boxes: [b, a], ...edit === "shards" && { shard: { by: "key", into: 2 } } };
-    pull(site, [a, b], tillOn({ box: a }, a, b));
+    const right = { type: "dummy", box: b };
+    pull(site, [a, b], { ...tillOn({ box: a }, a, b), right });
     const first = Deno.readTextFileSync(site.workspace.file("grid.json"));
     await restart(site, [a, b]);
     await whole(site);
     assertEquals(await add([a]), 1);
-    pull(site, [a, b], tillOn(place, a, b));
+    pull(site, [a, b], { ...tillOn(place, a, b), right });
     // Neither with the other box up, nor with it down, nor with an empty disk.
     await restart(site, [b]);
     await logged(site, b, `would leave the data of till on ${a} behind`);

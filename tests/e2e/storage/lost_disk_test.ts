@@ -193,6 +193,10 @@ for (const place of ["box", "boxes", "sandbox"]) {
     await shop.stopAll("SIGKILL");
     await shop.start(a, "second", ...flags);
     assertMatch(String(await shop.pay("careful", 1)), refusal);
+    const [, id] = await shop.loss(a);
+    await shop.kill(a);
+    await shop.start(a, "second", ...flags, "--drop-lost", id);
+    assertEquals(await shop.pay("careful", 1), 1);
   });
 }
 
