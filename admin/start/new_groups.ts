@@ -66,7 +66,7 @@ export function allowAdded(file: LoadedGrid, folder: string, record: GridRecord)
   const founders = added.filter((replica) => foundersOf([replica]).has(replica.id));
   for (const group of Map.groupBy(founders, ({ attrs }) => String(attrs["replicas"])).values()) {
     const known = group.filter(({ box }) => record.version.boxes.includes(box));
-    if (isMajority(known.length, group.length)) continue;
+    if (group.length === 1 || isMajority(known.length, group.length)) continue;
     throw gridError(
       "start.failed",
       `Cannot start: ${file.path} adds the replicas of ${groupName(group)}, mostly on new boxes. ` +
@@ -101,10 +101,10 @@ export async function beginReplicas(
 ): Promise<Grid> {
   const replicas = replicasIn(grid, definitions);
   const here = replicas.filter((replica) => replica.box === box);
-  // No group can take in its only replica. That begins, and its box refuses calls until the loss is accepted.
-  const sole = isReplacement && !isChanging
-    ? groupsOf({ grid, definitions }).filter(({ length }) => length === 1).flat()
-    : [];
+  // No group can take in its only replica. That begins, and after a lost disk its box refuses calls.
+  const sole = isChanging
+    ? []
+    : groupsOf({ grid, definitions }).filter(({ length }) => length === 1).flat();
   const isLost = (replica: AgentEntry) =>
     !sole.includes(replica) &&
     (isReplacement || (remembered.includes(replica.id) && !images.has(replica.id)));

@@ -44,7 +44,7 @@ Deno.test("the build's trial says what an executable cannot do", async () => {
 Deno.test("the build's trial notices a lost store, a broken package and an open sandbox", async () => {
   const folder = await makeFolder();
   const mocks = [
-    ['"box tally.json") set -- box "$2" "$3" --data=elsewhere', /wrote no entity to a store/],
+    ['"box tally.json") set -- box "$2" "$3" --data=elsewhere --new', /wrote no entity to a store/],
     ['"box caller.json") rm -r node_modules/dependency', /Cannot find module 'dependency'/],
     ['"check confined.json") set -- check "$2" --run-plugins', /in a sandbox can read files/],
   ] as const;

@@ -154,7 +154,6 @@ export async function surviveKills(
       (await group.members()).replicas.every(({ state }) => state === "present");
     await eventually(`${box} to be back`, areThere, waitMs);
     await service.goesOn(`with ${box} again`);
-    assertEquals(site.logOf(box).includes("is not new, but has lost its disk"), disks);
   }
 
   await service.end();

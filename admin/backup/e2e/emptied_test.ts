@@ -119,7 +119,6 @@ Deno.test("a backup does without one replica's disk, but not without its group's
   await grid.empty([2, 3]);
   assertStringIncludes(await grid.backUp(), "club (shard 1 of 2), club (shard 2 of 2):");
   await grid.empty([1, 2, 3], { isNew: true });
-  assertEquals(await grid.join("meanwhile"), ["meanwhile"]);
   assertStringIncludes(await grid.backUp(), "club (shard 1 of 2), club (shard 2 of 2):");
 });
 

@@ -154,7 +154,9 @@ Deno.test("a box that has missed changes learns the last one, and deletes what t
   const stored = async (box) =>
     [...(await readData(realFiles, join(apart(box).dataFolder, "journal"))).keys()]
       .filter((id) => !id.startsWith("ovid."));
-  for (const box of [a, b, c, d]) await site.start(grids[0], [box], apart(box));
+  await Promise.all(
+    [a, b, c, d].map((box) => site.start(grids[0], [box], { ...apart(box), isNew: true })),
+  );
   for (const [agent, box] of [["stays", c], ["goes", c], ["last", d]]) {
     await add(agent, [box], "red");
   }
@@ -445,18 +447,18 @@ Deno.test("with join: false a box asks no other, and runs its file", async () =>
 Deno.test("of two copies with data from a release, neither gives way", async () => {
   await using site = new Site();
   const [a, b] = site.boxes;
-  const start = async (box) => {
+  const start = async (box, isNew = false) => {
     const dataFolder = join(site.folder, box.replace(":", "_"));
     const grid = await site.grid(`${site.boxes.indexOf(box)}.json`, {
       till: box,
       left: a,
       right: b,
     });
-    await site.start(grid, [box], { dataFolder, join: false });
+    await site.start(grid, [box], { dataFolder, join: false, isNew });
     return dataFolder;
   };
   for (const box of [a, b]) {
-    const folder = await start(box);
+    const folder = await start(box, true);
     await add("till", [box], box);
     await site.stop();
     Deno.removeSync(join(folder, "journal", "grid"));

@@ -178,10 +178,14 @@ Deno.test("a sandboxed agent has requests, entities, alarms and durable question
   const at = Date.now() + 300;
   const place = () => shop.ask({ type: "place", at }, "once");
   {
-    await using _killed = shop.run("box", shop.grid, shop.first, "--new");
+    await using killed = shop.run("box", shop.grid, shop.first, "--new");
+    {
+      await using born = shop.run("box", shop.grid, stock.box ?? "");
+      await Promise.all([born.up(), killed.up()]);
+    }
     assertEquals(await place(), []);
   }
-  await using _orders = shop.run("box", shop.grid, shop.first, "--new");
+  await using _orders = shop.run("box", shop.grid, shop.first);
   await using _stock = shop.run("box", shop.grid, stock.box ?? "");
   assertEquals((await shop.log(3)).toSorted(), ["due", "taken", "taken"]);
   assertEquals(await place(), []);

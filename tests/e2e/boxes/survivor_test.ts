@@ -22,19 +22,19 @@ Deno.test("an agent with data moves from one box to three, and takes them along"
   assertEquals(await add(5), 'total {"value":5}\n');
   live({ boxes });
   {
-    await using kept = new Running(["box", grid, box, "--new"]);
+    await using kept = new Running(["box", grid, box]);
     await kept.up();
     assertStringIncludes(kept.stderr, "would leave the data of counter");
   }
   // The data of a release do not say which version they have run.
   const record = join(dataFolder(grid, box), "journal", "grid");
   Deno.renameSync(record, `${grid}.record`);
-  const lacking = await ovid(["box", grid, box, "--new"]);
+  const lacking = await ovid(["box", grid, box]);
   assertStringIncludes(lacking.stderr, 'Add its old "box" beside "boxes", and it takes them along');
   Deno.renameSync(`${grid}.record`, record);
   live({ box, boxes });
-  assertStringIncludes((await ovid(["box", grid, box])).stderr, "use --new for their first start");
-  assertEquals(await add(2, "--new"), 'total {"value":7}\n');
+  assertStringIncludes((await ovid(["box", grid, box])).stderr, "mostly on new boxes");
+  assertEquals(await add(2), 'total {"value":7}\n');
   assertEquals(await add(1), 'total {"value":8}\n');
 });
 

@@ -280,8 +280,8 @@ siteTest(
         },
       });
     const [from, to] = [await load(c), await load(b)];
-    await using _a = await startBox(from, a);
-    await using _b = await startBox(from, b);
+    await using _a = await startBox(from, a, { isNew: true, join: false });
+    await using _b = await startBox(from, b, { isNew: true, join: false });
     const steps: string[] = [];
     const { outcome, plan } = await applyGrid(from, to, {
       onProgress: ({ type }) => steps.push(type),

@@ -37,7 +37,7 @@ siteTest(
 
     await site.stopAll("SIGKILL");
     site.write("grid", all);
-    await site.start(grid, boxes, "--new");
+    await site.start(grid, boxes);
     assertEquals(await addAll(), [2, 2, 2, 1, 1]);
   },
 );

@@ -23,7 +23,7 @@ Deno.test("/ready agrees with ovid status --ready, and /live does not depend on 
   const start = (box: string, ...flags: string[]) =>
     new Running(["box", grid, box, "--secret", ...flags]);
   {
-    // Without --new, its replica waits to be taken in.
+    // A new grid waits for all its boxes.
     await using _box = start(first, `--metrics=${metrics}`);
     await answers(metrics, "/live", "200 live\n");
     assertEquals([await get(metrics, "/ready"), await status()], ["503 not ready\n", 1]);

@@ -106,7 +106,7 @@ Deno.test("--watch follows a service from one box to three, with its data and th
     later.kill("SIGINT");
     await later.end();
   });
-  await test.step("replicas that have all lost their data wait, also at their second start", async () => {
+  await test.step("replicas that have all lost their data do not begin, also at their second start", async () => {
     const data = workspace.file(".ovid/grid");
     for (const { name } of [...Deno.readDirSync(data)].filter(({ name }) => /_\d+$/.test(name))) {
       Deno.removeSync(`${data}/${name}`, { recursive: true });
@@ -114,9 +114,7 @@ Deno.test("--watch follows a service from one box to three, with its data and th
     }
     for (const start of ["first", "second"]) {
       await using lost = new Running(["box", workspace.file("grid.json")]);
-      await eventually(`a warning at the ${start} start`, () => lost.stderr.includes("--new"));
-      lost.kill("SIGINT");
-      await lost.end();
+      assertEquals((await lost.end()).code, 2, `at the ${start} start: ${lost.stderr}`);
     }
   });
 });

@@ -1,6 +1,7 @@
 // Runs the single box of damaged_bank.ts in a process of its own, and prints its log.
 // Usage: bank_process.ts FOLDER BOX [MOMENT]. It kills itself with SIGKILL at that moment of a salvage.
 
+import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import { startBox } from "ovid/grid";
 import { exists } from "../../../box/if_there.ts";
@@ -37,6 +38,7 @@ Worker.prototype.postMessage = function (message) {
 const { log } = console;
 const { box } = await startBox(await loadBank(folder, [address], "account"), address, {
   join: false,
+  isNew: !existsSync(join(folder, "0")),
   dataFolder: join(folder, "0"),
   log: { debug() {}, info: log, warn: log, error: log },
 });
