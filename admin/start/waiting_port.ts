@@ -12,6 +12,7 @@ import { systemClock } from "../../transport/clock.ts";
 import type { Connection, Listener } from "../../transport/transport.ts";
 import { formatFrame, type Hello, parseFrame } from "../../transport/wire.ts";
 import { wireVersion } from "../../transport/wire_version.ts";
+import { waitsEmpty } from "../ask_status.ts";
 import { rosterSchema } from "../change/box_answer.ts";
 
 /** How long a caller may take for its hello, and how long that may be. */
@@ -79,7 +80,7 @@ export class WaitingPort implements AsyncDisposable {
 
   #answerTo({ starts, at, init, status }: Hello, from: Connection) {
     const owner = this.#owner;
-    if (status === true) return { refused: `it ${owner.reason()}` };
+    if (status === true) return { refused: waitsEmpty + owner.reason() };
     if (init !== undefined) {
       const refused = validateOperator(from);
       if (refused !== undefined) return { refused };

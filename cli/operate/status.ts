@@ -18,6 +18,7 @@ import {
   type AskStatusOptions,
   peerMsMax,
   type StatusAnswer,
+  waitsEmpty,
   willLink,
 } from "../../admin/ask_status.ts";
 import {
@@ -155,7 +156,9 @@ async function probe(
     throw new UsageError("Cannot look at a whole grid with --live or --ready, expected GRID BOX");
   }
   const isFine = (answer: StatusAnswer) =>
-    !("fault" in answer) && (answer.status.awaits.length === 0 || !call.has("ready"));
+    "fault" in answer
+      ? call.has("live") && answer.fault.startsWith(waitsEmpty)
+      : answer.status.awaits.length === 0 || !call.has("ready");
   const ask = (id: BoxId, options?: AskStatusOptions) =>
     askStatus(transport, id, addressOf(id), options);
   const look = () => call.has("ready") ? askReadiness(box, grid.boxes, ask) : ask(box);

@@ -130,6 +130,7 @@ Deno.test("a grid that is never changed stores and shows nothing of config agent
   const names = [...Deno.readDirSync(journal)].map(({ name }) => name).sort();
   assertEquals(names.map((name) => name.replace(/-\w+\.sqlite$/, "")), [
     "agents.json",
+    "birth",
     "grid",
     "journal-2",
     "lock",
@@ -196,7 +197,6 @@ Deno.test("a file that is edited after a change runs as it is, and the next chan
   for (const agent of ["one", "two"]) await add(agent, [a], "red");
   await site.stop();
   const moved = await site.grid("next.json", { one: a, two: b });
-  await assertRejects(() => site.start(moved, [b]), Error, `Cannot start agent "two" on ${b}`);
   await site.start(moved, [a, b]);
   assertStringIncludes(site.log(a), "would leave the data of two");
   assertStringIncludes(site.log(b), "stands by");

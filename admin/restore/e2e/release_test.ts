@@ -61,7 +61,7 @@ for (const where of ["box", "boxes"]) {
     const run = async (added, act) => {
       const places = Object.fromEntries(added.map((name) => [name, place]));
       const loaded = await load(folder, { bills: { box }, ...places }, charged);
-      await using _running = await startBox(loaded, box, { isNew: true });
+      await using _running = await startBox(loaded, box);
       const agent = added.at(-1) ?? "bills";
       await using client = await operatorOf(loaded, agent);
       await client.ask({ type: "order", key: agent });

@@ -96,7 +96,8 @@ Deno.test("an answer, an alarm and an activity survive kill -9, a move to boxes,
   {
     shop.place({ box: first, boxes });
     await using running = new AsyncDisposableStack();
-    for (const box of boxes) running.use(shop.run("box", grid, box, "--new"));
+    const all = shop.run("box", grid);
+    running.defer(async () => void (all.kill("SIGTERM"), await all.end()));
     assertEquals(await place(), placed);
     await assertPending();
     await shop.fine("backup", grid, shop.workspace.file("saved"));

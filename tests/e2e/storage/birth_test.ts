@@ -45,6 +45,7 @@ siteTest("empty boxes wait for ovid init, which works once", 3, async (site, a, 
   };
   assertEquals([await probe("/live"), await probe("/ready")], [200, 503]);
   assertOutcome(await site.ovid("status", "grid.json"), 1, "run ovid init ");
+  assertOutcome(await site.ovid("status", "grid.json", a, "--live"), 0, "is live");
   assertOutcome(await site.ovid("init", "grid.json", "--timeout=1"), 1, `for ${c} to answer`);
   startOn(site, c, "one");
   await assertWaits(site, a, "has no data, and waits. ");
@@ -225,3 +226,9 @@ siteTest(
     }
   },
 );
+
+siteTest("a box without data may start first, at the very first start", 2, async (site, a, b) => {
+  const grid = site.write("grid", { till: { type, box: a }, idle: { type: "dummy", box: b } });
+  for (const box of [b, a]) await site.start(grid, [box]);
+  assertEquals(await add([a]), 1);
+});
