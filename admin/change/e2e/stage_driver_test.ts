@@ -128,13 +128,13 @@ Deno.test("a grid that is never changed stores and shows nothing of config agent
   await site.stop();
   const journal = site.journal(grid, a);
   const names = [...Deno.readDirSync(journal)].map(({ name }) => name).sort();
-  assertEquals(names.map((name) => name.replace(/-\w+\.sqlite$/, "")), [
+  assertEquals(names.map((name) => name.replace(/-\w+\.sqlite$|-\d+$/, "")), [
     "agents.json",
     "birth",
     "grid",
-    "journal-2",
+    "journal",
     "lock",
-    "snapshot-2",
+    "snapshot",
     "store-one",
   ]);
   const texts = names.map((name) => Deno.readTextFileSync(join(journal, name)));
