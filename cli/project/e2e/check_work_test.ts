@@ -70,7 +70,7 @@ for (const [place, isKeyed] of [["box", true], ["box", false], ["boxes", true], 
     assertMatch(await check(code.replace("n: z.int()", "$&, m: z.int().default(1)")), /^0 /);
     assertMatch(
       await check(code.replace("n: z.int()", "m: z.int().default(1)")),
-      /^3 .*greet has the field "n", and its code has "m" instead/s,
+      /^3 .*activity greet lacks "n", where pending work/s,
     );
     const said = await check(
       code.replace(/expire|approve/g, "$&d").replace("z.int()", "z.string()"),

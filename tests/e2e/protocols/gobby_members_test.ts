@@ -79,8 +79,9 @@ for (const engine of ["paxos_member", "vr_replica"]) {
       `ovid gobby members: a spare replaces a ${engine} whose box is gone, a lost disk is taken in again`,
     async fn() {
       await using boxes = new GobbyBoxes({ file: "grid_with_spares.json", engine });
-      // The last spare is never started.
-      for (const server of ["locks/s1", "locks/s2", "locks/s3", "locks/s4"]) boxes.start(server);
+      // The last spare runs only for the birth of the grid.
+      await boxes.startAll().up();
+      await boxes.kill("locks/s5");
       await using gobby = boxes.client({ deadlineMs: 20_000 });
       await gobby.put("counter", "0");
       await eventually(
@@ -125,23 +126,19 @@ for (const engine of ["paxos_member", "vr_replica"]) {
 
 Deno.test("ovid gobby members add fails if the other boxes refuse that of the new member", async () => {
   await using boxes = new GobbyBoxes();
-  for (const server of ["locks/s1", "locks/s2"]) boxes.start(server);
+  await boxes.startAll().up();
+  await boxes.kill("locks/s3");
   // The third box has moved, and the grid file of the others does not say so.
   const [moved = ""] = freePorts(1).map((port) => `127.0.0.1:${port}`);
   const grid = boxes.workspace.file("moved.json");
   const text = Deno.readTextFileSync(boxes.grid);
   Deno.writeTextFileSync(grid, text.replace(boxes.servers["locks/s3"] ?? "", moved));
-  await using _third = new Running(["box", grid, moved, "--supervised"]);
-  const change = (...args: string[]) =>
-    ovid(["gobby", grid, "members", ...args, "--timeout", "20000"]);
-  await eventually(
-    "the third replica to answer",
-    async () => (await change()).stdout.includes("locks/r3  member, but has lost its disk"),
-    60_000,
-  );
-  const { code, stderr } = await change("add", "locks/r3");
+  await using third = new Running(["box", grid, moved, "--supervised"]);
+  await third.up();
+  assertStringIncludes(third.stderr, "stands by");
+  const { code, stderr } = await changeMembers(boxes, "add", "locks/r3");
   assertEquals(code, 1);
-  assertStringIncludes(stderr, "locks/r3 is a member now, but does not hear from the others");
+  assertStringIncludes(stderr, "locks/r3 does not answer");
 });
 
 Deno.test("ovid gobby members says what is wrong with a change", async () => {

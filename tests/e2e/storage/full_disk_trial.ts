@@ -58,7 +58,7 @@ const inParallel = (work: () => Promise<void>) =>
 
 const running: Running[] = [];
 async function restart(): Promise<void> {
-  const isFirst = running.length === 0 && count > 1;
+  const isFirst = running.length === 0;
   for (const box of running) await box[Symbol.asyncDispose]();
   running.push(
     ...boxes.map((box, at) =>

@@ -81,7 +81,7 @@ Deno.test("the entities of replicas are backed up, checked, and restored to othe
     "Cannot read 1 of 6000 entities of agent tabs. The first: ",
   );
   tabs.writeAgent("version: 2, upgrade: (old) => ({ ...old, id: Math.random() }),");
-  assertStringIncludes(await grid.check(3, backup), "two calls of upgrade() gave different states");
+  assertStringIncludes(await grid.check(3, backup), "upgrade() must not call Math.random()");
   tabs.writeAgent();
   grid.moveDataAway();
   grid.place(3);
@@ -149,7 +149,7 @@ Deno.test("the entities of one box are restored to three boxes, and then to five
   await single.end();
   tabs.writeGrid({ boxes: tabs.boxes });
   await tabs.ovid(0, "restore", tabs.grid, grid.moveDataAway());
-  await grid.start("--new");
+  await grid.start();
   await tabs.verify();
   await grid.kill();
   grid.place(5);

@@ -126,10 +126,10 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
     await tabs.serves();
   }
 
-  // The release's client keeps the load up across the upgrade, since today's refuses its boxes.
   boxes.build = ovidCommand;
+  await tabs.useClient(AgentClient);
+  await killAll();
   await tabs.underLoad(async () => {
-    await killAll();
     const hasStores = (box: string) => boxes.storesOf(box).length >= shards;
     await eventually("each replica has a store", () => boxes.addresses.every(hasStores));
     // The first start may have to repeat the move. The second one must read the stores.
@@ -137,7 +137,6 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
     await writeUntilStored(tabs, shards);
     await killAll();
   });
-  await tabs.useClient(AgentClient);
   await verifyAll(tabs);
 }
 
