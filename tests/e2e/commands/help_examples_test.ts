@@ -210,9 +210,11 @@ async function run(line: string, example: Partial<CommandExample>): Promise<void
   using _ = / (grade|master)\b/.test(line) ? await originalPorts() : undefined;
   using shell = new Shell();
   await using stack = new AsyncDisposableStack();
-  for (const other of beside) {
-    await stack.use(shell.start(other)).prints("up, seed", shell.boxesOf(other));
-  }
+  // The boxes of a new grid wait for each other, or for `ovid init`.
+  await Promise.all(beside.map(async (other) => {
+    const process = stack.use(shell.start(other));
+    if (!line.startsWith("ovid init")) await process.prints("up, seed", shell.boxesOf(other));
+  }));
   for (const earlier of after) {
     await using process = shell.start(earlier);
     await process.type([]);

@@ -48,14 +48,19 @@ export async function followSession(
     const { command, args: line } = build(args);
     return stack.use(new Running([], { cwd, command, line }));
   }
+  const starting: Running[] = [];
   for (const { stays, args, stdin, expected } of steps) {
     const here = args.map((arg) => arg.replace(`examples/${name}/`, `${cwd}/`));
+    // The boxes of a new grid wait for each other.
+    if (!stays) await Promise.all(starting.splice(0).map((box) => box.up()));
     const running = start(here);
     if (stays) {
-      await running.up();
+      starting.push(running);
       // Boxes with activities come up later than the first box of a whole grid.
       const isWholeGrid = here.filter((arg) => arg !== "--new").length === 2;
-      if (isWholeGrid) await start(["status", here[1] ?? "", "--wait", "60000"]).end();
+      if (!isWholeGrid) continue;
+      await running.up();
+      await start(["status", here[1] ?? "", "--wait", "60000"]).end();
       continue;
     }
     if (stdin !== "") await running.type(stdin);

@@ -34,7 +34,8 @@ const varying: readonly RegExp[] = [
  */
 function masked(line: string): string {
   // The width of a column depends on its values, so the spaces between columns count as one.
-  const narrow = line.replace(/(?<=\S) +/g, " ");
+  // After an import or a move, an agent checks its defaults for a moment.
+  const narrow = line.replace(/(?<=\S) +/g, " ").replace(" has defaults to store,", "");
   const characters = narrow.split("");
   for (const { 0: match, index } of varying.flatMap((pattern) => [...narrow.matchAll(pattern)])) {
     characters.fill("#", index, index + match.length);
