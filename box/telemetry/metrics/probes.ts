@@ -1,7 +1,7 @@
 // Answers a supervisor's probes for a process that runs no box.
 
 import { parseAddress } from "../../../transport/address.ts";
-import { readyPath, validateScraper } from "./port.ts";
+import { livePath, readyPath, validateScraper } from "./port.ts";
 
 /** Has no metrics, and passes each probe, except that of readiness unless `isReady`. */
 export function serveProbes(address: string, isReady: boolean): AsyncDisposable {
@@ -10,6 +10,8 @@ export function serveProbes(address: string, isReady: boolean): AsyncDisposable 
     const request = { path: new URL(url).pathname, headers: Object.fromEntries(headers) };
     const foreign = validateScraper(request, place);
     if (foreign !== undefined) return new Response(foreign, { status: 403 });
-    return new Response("", { status: request.path === readyPath && !isReady ? 503 : 200 });
+    if (request.path === livePath) return new Response("live\n");
+    if (request.path !== readyPath) return new Response("");
+    return isReady ? new Response("ready\n") : new Response("not ready\n", { status: 503 });
   });
 }

@@ -190,7 +190,8 @@ async function assertTable(
   for (const name of Object.keys(operands)) {
     found.push([`ovid ${name}`, await mayRun(site, name, identity)]);
   }
-  const untried = new Set(table.keys());
+  // Only a box that waits obeys `ovid init`, so ../storage/birth_test.ts tries that.
+  const untried = new Set(table.keys()).difference(new Set(["ovid init"]));
   const documented = found.map(([tried]) => {
     const [name = "", row] = table.entries().find(([name]) =>
       name.endsWith("*") ? tried.startsWith(name.slice(0, -1)) : tried === name

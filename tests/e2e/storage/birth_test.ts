@@ -232,3 +232,15 @@ siteTest("a box without data may start first, at the very first start", 2, async
   for (const box of [b, a]) await site.start(grid, [box]);
   assertEquals(await add([a]), 1);
 });
+
+siteTest("ovid init needs the right to control", 1, async (site, a) => {
+  const security = { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" };
+  site.write("grid", { till: { type, box: a } }, { security });
+  await site.fine("keys", "grid.json");
+  await site.fine("keys", "grid.json", "--client", "writer", "--may", "write");
+  startOn(site, a, "one");
+  const refused = await site.ovid("init", "grid.json", "--identity", "writer");
+  assertOutcome(refused, 1, "allows it to write, not to control");
+  await assertWaits(site, a, "has no data, and waits. ");
+  assertOutcome(await site.ovid("init", "grid.json"), 0);
+});
