@@ -115,6 +115,8 @@ Deno.test("--watch reloads a plugin in place, keeps what is durable, and keeps t
     workshop.writeFile("own.ts", nextVersion);
     await printed("start recovered; 7");
     await typed("third 1; 8");
+    // A reload with another apply() is over once the earlier records are folded.
+    await eventually("the third reload", () => box.stderr.split("reloaded ").length > 3, 60_000);
     box.kill("SIGKILL");
     await box.end();
   }
