@@ -110,15 +110,18 @@ async function follow(commands: Session, workspace: Workspace): Promise<void> {
   };
   await using stack = new AsyncDisposableStack();
   const running: Running[] = [];
+  const starting: Running[] = [];
   for (const command of commands.map(sized)) {
     const { line, printed, stays } = command;
     if (stays) {
       const args = locate(line.split(" ").slice(1), workspace.path);
       const box = stack.use(new Running(args, { cwd: workspace.path }));
       running.push(box);
-      await box.up();
+      starting.push(box);
       continue;
     }
+    // The boxes of a new grid wait for each other.
+    await Promise.all(starting.splice(0).map((box) => box.up()));
     const [, job] = /^kill -9 %(\d)$/.exec(line) ?? [];
     if (job !== undefined) {
       await running[Number(job) - 1]?.[Symbol.asyncDispose]();

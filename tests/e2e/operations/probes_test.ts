@@ -46,7 +46,7 @@ Deno.test("/ready agrees with ovid status --ready, and /live does not depend on 
 Deno.test("the pod of a box that has left passes its probes, and stops on SIGTERM", async () => {
   const [port = 0] = freePorts(1);
   await using idle = new Running(["box", "--idle", `--metrics=${port}`]);
-  await answers(port, "/ready", "200 ");
+  await answers(port, "/ready", "200 ready\n");
   idle.kill("SIGTERM");
   assertEquals((await idle.end()).code, 143);
 });
