@@ -128,8 +128,11 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
 
   boxes.build = ovidCommand;
   await tabs.useClient(AgentClient);
-  await killAll();
+  await boxes.stopAll("SIGKILL");
+  boxes.startBoxes();
   await tabs.underLoad(async () => {
+    await boxes.whole();
+    await tabs.serves();
     const hasStores = (box: string) => boxes.storesOf(box).length >= shards;
     await eventually("each replica has a store", () => boxes.addresses.every(hasStores));
     // The first start may have to repeat the move. The second one must read the stores.
