@@ -27,7 +27,8 @@ const withoutRefusal = (rule: RegExp): Flaws => ({
 const canaries: Record<string, readonly [Flaws, string]> = {
   "another keyedBy passes": [withoutRefusal(/its keyedBy/), "a wrong edit was accepted"],
   "a lost field passes": [withoutRefusal(/has a value\. Move/), "a wrong edit was accepted"],
-  "a step may forget a field": [withoutRefusal(/after the upgrade/), "a wrong edit was accepted"],
+  // The step's own check of its result then ends the box.
+  "a step may forget a field": [withoutRefusal(/after the upgrade/), "which the schema lacks"],
   "a renamed result passes": [withoutRefusal(/its result/), "a wrong edit was accepted"],
   "a renamed signal passes": [withoutRefusal(/its signal/), "a wrong edit was accepted"],
   "a rollback counts as an edit": [{

@@ -49,12 +49,12 @@ const canaries = [
   {
     what: "the writes of its own entities",
     breakage: without(/^[a-z]$/),
-    seeds: { "one box": 3, vr: 15, shards: 15 },
+    seeds: { "one box": 3, vr: 15, shards: 90 },
   },
   {
     what: "creations and deletions",
     breakage: without(/^exists$/),
-    seeds: { "one box": 3, paxos: 12, shards: 15 },
+    seeds: { "one box": 3, paxos: 13, shards: 15 },
   },
   {
     what: "a field of its filter",
@@ -64,7 +64,7 @@ const canaries = [
   {
     what: "the field of its order or its count",
     breakage: misread(({ filter }) => ({ fields: filter.conditions.map(({ field }) => field) })),
-    seeds: { "one box": 3, vr: 12 },
+    seeds: { "one box": 3, vr: 15 },
   },
   {
     what: "the elements of an array",

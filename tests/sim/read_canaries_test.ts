@@ -33,13 +33,13 @@ const canaries = [
     what: "a read of an uncommitted write",
     breakage: { add() {} },
     failure: /which is on [01] disks/,
-    seeds: { "one box": 1, vr: 1, paxos: 2 },
+    seeds: { "one box": 1, vr: 2, paxos: 2 },
   },
   {
     what: "a read before the leader has synced its vote",
     breakage: { rules: { writesBeforeRead: () => 0 } },
     failure: /which is on 1 disks/,
-    seeds: { vr: 119, paxos: 8 },
+    seeds: { vr: 119, paxos: 122 },
   },
   {
     what: "a read from a deposed leader",

@@ -106,10 +106,10 @@ const canaries: readonly [
     "a record applied again after a scan",
     { positionAfterScan: (before) => before },
     differs,
-    3,
+    73,
     threeBoxes,
   ],
-  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 3, threeBoxes],
+  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 12, threeBoxes],
   ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 8, threeBoxes],
 ];
 

@@ -65,8 +65,10 @@ function play(place, seed) {
 
   function deploy(flaw = draw(Object.keys(flaws))) {
     if (flaw === "upgrade") version++;
-    const upgrade = version > 1 ? (old) => old : undefined;
-    const code = userOf({ unique, version, upgrade, ...flaws[flaw] });
+    const { upgrade: last = (old) => old, ...more } = flaws[flaw];
+    const steps = Array.from({ length: version - 1 }, (_, at) => [at + 2, (old) => old]);
+    const upgrade = version > 1 ? { ...Object.fromEntries(steps), [version]: last } : undefined;
+    const code = userOf({ unique, version, upgrade, ...more });
     for (const box of own) {
       if (random() < 0.3) grid.stop(box);
       grid.start(box, code, draw([300, 1000]));

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { GobbyClient } from "../../../client/gobby.ts";
 import { OperationError } from "../../../core/messages/operation_error.ts";
 import { GobbyBoxes } from "../shared/gobby_support.ts";
-import { freePorts, ovid, Running } from "../shared/support.ts";
+import { freePorts, Running } from "../shared/support.ts";
 import { eventually } from "../../eventually.ts";
 
 /** Increments a number under a lock, again and again, and counts the results. */
