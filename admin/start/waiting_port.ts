@@ -12,8 +12,10 @@ import { systemClock } from "../../transport/clock.ts";
 import type { Connection, Listener } from "../../transport/transport.ts";
 import { formatFrame, type Hello, parseFrame } from "../../transport/wire.ts";
 import { wireVersion } from "../../transport/wire_version.ts";
-import { waitsEmpty } from "../ask_status.ts";
 import { rosterSchema } from "../change/box_answer.ts";
+
+/** How the refusal of a box begins that waits with an empty disk. A refusal has no kind on the wire. */
+export const waitsEmpty = "it runs no agent yet: it ";
 
 /** How long a caller may take for its hello, and how long that may be. */
 const helloLimits = { ms: 5000, length: 1 << 20 } as const;
