@@ -18,7 +18,6 @@ import {
   type AskStatusOptions,
   peerMsMax,
   type StatusAnswer,
-  waitsEmpty,
   willLink,
 } from "../../admin/ask_status.ts";
 import {
@@ -28,6 +27,7 @@ import {
   refuseFlags,
   UsageError,
 } from "../shell/command.ts";
+import { waitsEmpty } from "../../admin/start/waiting_port.ts";
 import { inspectGrid } from "../../admin/grid_file.ts";
 import { gridFlags, readGridOptions, refused } from "../grid/file.ts";
 import { nextCommand } from "../grid/next_command.ts";
