@@ -108,7 +108,12 @@ export class StepRunner {
     const child = spawn(Deno.execPath(), step.args, {
       cwd: ROOT,
       // The machine of the tests must not remember their grids.
-      env: { ...Deno.env.toObject(), XDG_STATE_HOME: this.folder, ...env, NO_COLOR: "1" },
+      env: {
+        ...Deno.env.toObject(),
+        XDG_STATE_HOME: join(this.folder, "state"),
+        ...env,
+        NO_COLOR: "1",
+      },
       stdio: ["ignore", file, file],
     });
     closeSync(file);
