@@ -21,6 +21,10 @@ export function groupsOf(running: Running): AgentEntry[][] {
     .filter((group) => group.length > 0);
 }
 
+/** The replicas that are alone in their groups. */
+export const soleReplicasOf = (running: Running): AgentEntry[] =>
+  groupsOf(running).filter(({ length }) => length === 1).flat();
+
 /** The other boxes that have a replica of a group of which `box` has one. */
 export function groupPeersOf(box: BoxId, running: Running): Set<BoxId> {
   const shared = replicasByGroup(running).filter((group) => group.some((each) => each.box === box));

@@ -178,7 +178,8 @@ const dataAgentsOf = ({ box, file: { grid, definitions } }: Starting): AgentEntr
  */
 function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
   const { box, file: { grid, definitions }, version, images, record, join } = starting;
-  const hasReplica = dataAgentsOf(starting).some(({ type }) => definitions.get(type)?.replica);
+  const dataAgents = dataAgentsOf(starting);
+  const hasReplica = dataAgents.some(({ type }) => definitions.get(type)?.replica);
   // A replica that starts without its peers must not begin again if they remember it.
   if (record === undefined && hasReplica) return true;
   if (join === false || others.length === 0) return false;
@@ -189,7 +190,7 @@ function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
   const isEdited = record === undefined
     ? images.size > 0
     : record.version.fingerprint !== version.fingerprint;
-  const isEmpty = dataAgentsOf(starting).some(({ id }) => !named.has(id));
+  const isEmpty = dataAgents.some(({ id }) => !named.has(id));
   return !mayHaveGoOvid(grid) && (isEdited || isEmpty || !fits);
 }
 

@@ -4,8 +4,12 @@
 
 import { join } from "@std/path";
 import { asLost, asNew, foundersOf, replicasIn } from "../../agents/new_group.ts";
-import { groupName, groupsOf } from "../../box/groups.ts";
-import { readBirthRecord, writeBirthRecord } from "../../box/journal/birth_record.ts";
+import { groupName, soleReplicasOf } from "../../box/groups.ts";
+import {
+  type BirthRecord,
+  readBirthRecord,
+  writeBirthRecord,
+} from "../../box/journal/birth_record.ts";
 import { type GridRecord, readGridRecord } from "../../box/journal/grid_record.ts";
 import { fingerprintOf } from "../../core/grid/change.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
@@ -25,13 +29,12 @@ type Running = Pick<RunnableGrid, "grid" | "definitions">;
 export function allowToBegin(folder: string, replicas: readonly AgentEntry[], number = 0): void {
   if (replicas.length === 0) return;
   const record = readBirthRecord(folder) ?? { disk: drawId() };
-  const all = new Set([...allowedIn(folder, number), ...replicas.map(({ id }) => id)]);
+  const all = new Set([...allowedIn(record, number), ...replicas.map(({ id }) => id)]);
   writeBirthRecord(folder, { ...record, begins: { number, replicas: [...all] } });
 }
 
-function allowedIn(folder: string, number: number): readonly string[] {
-  const { begins } = readBirthRecord(folder) ?? {};
-  return begins?.number === number ? begins.replicas : [];
+function allowedIn(record: BirthRecord | undefined, number: number): readonly string[] {
+  return record?.begins?.number === number ? record.begins.replicas : [];
 }
 
 /** The replicas of the groups that a file has, and that none of the versions in `records` had. */
@@ -61,7 +64,7 @@ export function allowAddedOnAll(file: LoadedGrid): void {
  * @throws {OvidError} `start.failed` if too few boxes of such a group can know that it is new.
  */
 export function allowAdded(file: LoadedGrid, folder: string, record: GridRecord): void {
-  const allowed = allowedIn(folder, record.number);
+  const allowed = allowedIn(readBirthRecord(folder), record.number);
   const added = addedIn(file, [record]).filter(({ id }) => !allowed.includes(id));
   const founders = added.filter((replica) => foundersOf([replica]).has(replica.id));
   for (const group of Map.groupBy(founders, ({ attrs }) => String(attrs["replicas"])).values()) {
@@ -102,20 +105,18 @@ export async function beginReplicas(
   const replicas = replicasIn(grid, definitions);
   const here = replicas.filter((replica) => replica.box === box);
   // No group can take in its only replica. That begins, and after a lost disk its box refuses calls.
-  const sole = isChanging
-    ? []
-    : groupsOf({ grid, definitions }).filter(({ length }) => length === 1).flat();
+  const sole = isChanging ? [] : soleReplicasOf({ grid, definitions });
   const isLost = (replica: AgentEntry) =>
     !sole.includes(replica) &&
     (isReplacement || (remembered.includes(replica.id) && !images.has(replica.id)));
-  const allowed = [...allowedIn(folder, number), ...sole.map(({ id }) => id)];
+  const record = readBirthRecord(folder);
+  const allowed = [...allowedIn(record, number), ...sole.map(({ id }) => id)];
   let beginning = here.filter((replica) => allowed.includes(replica.id) && !isLost(replica));
   if (beginning.some(({ id }) => images.has(id))) {
     // This module brings VR, Paxos and Gobby's machine with it.
     const { hasTakenPart } = await import("../../agents/stored_replica.ts");
     beginning = beginning.filter((replica) => !hasTakenPart(replica, definitions, images));
   }
-  const record = readBirthRecord(folder);
   if (record?.begins !== undefined && beginning.length === 0) {
     writeBirthRecord(folder, { ...record, begins: undefined });
   }
