@@ -3,13 +3,14 @@
 import { messageOf } from "../../core/error.ts";
 import { isAnyGatewayEntry } from "../../core/grid/gateway.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { type Identity, revokedBefore, type Right, rights } from "../../transport/identity.ts";
+import { revokedBefore, type Right, rights } from "../../transport/identity.ts";
 import { exists, textIfThere } from "../../box/if_there.ts";
 import { ifPermitted } from "../../box/owner_only.ts";
 import { type Certified, certify, makeAuthority, readCertificate } from "./certificates.ts";
 import { gridError, optionError } from "../error.ts";
 import { fileNameOf } from "../folders.ts";
 import { clientName, type KeyFiles, ownFiles, writePem } from "./key_files.ts";
+import type { Owner } from "./key_owner.ts";
 import {
   authorityKeyOf,
   clientDefault,
@@ -70,12 +71,6 @@ export async function issueKeys(
 /** Whether only another user, such as that of a container, can read a private key. */
 function isHandedOver(key: string): boolean {
   return Deno.statSync(key).uid !== Deno.uid() && !ifPermitted(() => Deno.readFileSync(key));
-}
-
-/** A box or client that is to have a certificate. */
-interface Owner extends Identity {
-  /** What `{name}` stands for in its files. */
-  readonly file: string;
 }
 
 /** The certificate that a client has here; undefined if its file is missing, damaged or another's. */

@@ -1,15 +1,14 @@
 // Writes and revokes the certificates that the "security" of a grid names.
 
-import { readBox } from "../../core/config/address.ts";
-import { formatRevocation, type Right } from "../../transport/identity.ts";
-import { exists } from "../../box/if_there.ts";
+import { formatRevocation, revokedBefore, type Right } from "../../transport/identity.ts";
+import { pause } from "../../transport/pause.ts";
+import { ifThere } from "../../box/if_there.ts";
 import { writeAll } from "../../box/streams.ts";
 import { gridError, requireGridOptions } from "../error.ts";
 import { ignoreKey, keysHere } from "./ignore_keys.ts";
 import { isInRepository } from "../git/ignore_rules.ts";
 import { describeFileError } from "../files.ts";
-import { fileNameOf } from "../folders.ts";
-import { clientName, type KeyFiles, ownFiles, writePem } from "./key_files.ts";
+import { type KeyFiles, ownFiles, writePem } from "./key_files.ts";
 import { type CheckedGrid, checkGridFile } from "../load.ts";
 import { authorityKeyOf, securityFiles } from "./security.ts";
 import type { OptionTable } from "../../core/text/option_table.ts";
@@ -99,31 +98,28 @@ export async function writeKeys(
  * more. A machine refuses them once it has the changed certificate of the authority.
  *
  * @param grid A loaded grid, or the path of a grid file, whose plugins are not run.
- * @param name The address of a box, or the name of a client.
- * @throws {OvidError} with a {@linkcode GridErrorCode}.
+ * @param name The address of a box, the name of a client, or the name or path of its key or certificate.
+ * @returns The address of that box, or the name of that client.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `option.invalid` for a name that is neither a box of the
+ * grid nor in a certificate on this machine.
  */
 export async function revokeKeys(
   grid: CheckedGrid | string,
   name: string,
   options: Pick<WriteKeysOptions, "warn"> = {},
-): Promise<void> {
+): Promise<string> {
   requireGridOptions("revoke keys", options, { warn: true } satisfies OptionTable<typeof options>);
   const { warn = () => {} } = options;
   const files = await keyFilesOf(grid, warn);
-  const { box } = readBox(name);
-  if (box === undefined && !clientName.test(name)) {
-    const expected = "expected the address of a box or a client's name";
-    throw gridError("option.invalid", `Cannot revoke ${JSON.stringify(name)}, ${expected}`);
-  }
-  const owner = box === undefined
-    ? { role: "control", name } as const
-    : { role: "box", name: box } as const;
-  const { ca, cert, key } = ownFiles(files, box === undefined ? name : fileNameOf(box));
+  const { ca } = securityFiles(files.path, files.security, "{name}");
   const authority = await Deno.readTextFile(ca).catch((error) => {
     throw gridError("keys.failed", `Cannot read ${ca}: ${describeFileError(error)}`);
   });
-  // Certificates count in seconds. What is written from now on is valid from this one on.
-  const now = new Date(Math.floor(Date.now() / 1000) * 1000);
+  // The library that reads certificates takes long to load.
+  const { findOwner } = await import("./key_owner.ts");
+  const [owner, ...sameOwner] = await findOwner(files, name);
+  const own = [owner, ...sameOwner].map(({ file }) => ownFiles(files, file));
+  const now = await secondAfter(revokedBefore(authority, owner));
   const line = `${authority.endsWith("\n") ? "" : "\n"}${formatRevocation(owner, now)}\n`;
   try {
     // A container that mounts this file would not see a replacement.
@@ -134,8 +130,26 @@ export async function revokeKeys(
     await writePem(ca, authority + line, 0o644);
     warn(`could not append to ${ca}, and replaced it; restart the containers that mount it`);
   }
-  if (!exists(cert)) warn(`there is no ${cert}; is ${name} the right name?`);
-  for (const file of [cert, key]) await Deno.remove(file).catch(() => {});
+  for (const file of new Set(own.flatMap(({ cert, key }) => [cert, key]))) {
+    try {
+      ifThere(() => Deno.removeSync(file));
+    } catch (error) {
+      warn(`cannot delete ${file}: ${describeFileError(error)}`);
+    }
+  }
+  return owner.name;
+}
+
+/**
+ * The time for a revocation, in whole seconds as in certificates. A certificate that was written after the previous
+ * revocation is valid from the time of that one, so only a later second revokes it.
+ */
+async function secondAfter(previousMs: number): Promise<Date> {
+  const nowMs = Date.now();
+  const atMs = Math.max(nowMs - nowMs % 1000, (previousMs || 0) + 1000);
+  // The next certificate is valid from that second on, and must work at once.
+  if (atMs > nowMs) await pause(Math.min(atMs - nowMs, 1000));
+  return new Date(atMs);
 }
 
 async function keyFilesOf(given: CheckedGrid | string, warn: KeyFiles["warn"]): Promise<KeyFiles> {

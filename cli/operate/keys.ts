@@ -26,7 +26,9 @@ This writes an authority, a certificate for each box, and one for a client named
 Existing files are kept, so that you can add a box to the grid and run this again. The exit code is 1 if one of them
 cannot be used. Copy to each machine ca.crt and the two files of its own boxes. Keep ca.key elsewhere: it can sign a
 certificate for any box.
-If somebody may have copied a key, --revoke adds a line to ca.crt, by which all machines refuse its certificate.`,
+If somebody may have copied a key, --revoke adds a line to ca.crt, by which all machines refuse its certificate.
+Its NAME is a box, a client, or the file of a key or certificate. It fails for a name that is neither a box of the grid
+nor in a certificate on this machine.`,
   operands: [1, 1],
   flags: {
     "--client NAME": "Write only the certificate of this client",
@@ -56,8 +58,8 @@ If somebody may have copied a key, --revoke adds a line to ca.crt, by which all 
       if (call.has("renew") || ["client", "may", "days"].some((flag) => call.value(flag))) {
         throw new UsageError("Cannot use --revoke with other flags, expected GRID --revoke NAME");
       }
-      await revokeKeys(grid, revoked, { warn });
-      print(`revoked the certificates of ${revoked}; copy ca.crt to all machines`);
+      const owner = await revokeKeys(grid, revoked, { warn });
+      print(`revoked the certificates of ${owner}; copy ca.crt to all machines`);
       return exitCodes.fine;
     }
     const may = call.value("may");
