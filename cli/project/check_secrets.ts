@@ -13,6 +13,7 @@ import { ignoreFileOf } from "../export/build_context.ts";
 import { backupsInImage } from "../export/exposed_backups.ts";
 import { buildFolders, describeMissing, missingRules } from "../export/exposed_secrets.ts";
 import { envFileOf } from "../grid/env_file.ts";
+import { pastable } from "../grid/next_command.ts";
 
 export function checkSecrets({ file, security }: Grid, source: Source): Problem[] {
   const problems = new Problems(source.file);
@@ -36,18 +37,23 @@ export function checkSecrets({ file, security }: Grid, source: Source): Problem[
       refuse(`has the backup ${JSON.stringify(backup)}, which an image could copy`, hint);
     }
   }
-  for (const path of files.filter(wouldBeAdded)) {
-    refuse(`has secrets in ${path}, which git would commit`, "Add that file to .gitignore");
+  for (const { file: path } of secrets.filter(({ file }) => isInRepository(file))) {
+    if (isListed(path, ["--cached"])) {
+      const hint = `Run git rm --cached ${pastable(path)}, and add that file to .gitignore. ` +
+        "If a commit has it, replace its secrets";
+      refuse(`has secrets in ${path}, which is staged or committed in git`, hint);
+    } else if (files.includes(path) && isListed(path, ["--others", "--exclude-standard"])) {
+      refuse(`has secrets in ${path}, which git would commit`, "Add that file to .gitignore");
+    }
   }
   return problems.list();
 }
 
-/** Asks git whether `git add` would take a file that it does not track yet. False if there is no git. */
-function wouldBeAdded(file: string): boolean {
-  if (!isInRepository(file)) return false;
+/** Whether `git ls-files` lists a file with these flags. False if there is no git. */
+function isListed(file: string, flags: readonly string[]): boolean {
   // The folder may be untrusted, and this setting of its repository names a program.
   const safe = ["-c", "core.fsmonitor=false", "--literal-pathspecs"];
-  const args = [...safe, "ls-files", "--others", "--exclude-standard", "--", basename(file)];
+  const args = [...safe, "ls-files", ...flags, "--", basename(file)];
   const git = new Deno.Command("git", { args, cwd: dirname(file), stderr: "null" });
   return unlessThrown(() => git.outputSync().stdout.length > 0) ?? false;
 }

@@ -41,6 +41,22 @@ Deno.test("checkSecrets() fails while an image could copy a backup", async () =>
   assertEquals(await problemsOf(project), "");
 });
 
+Deno.test("checkSecrets() fails while git tracks a secret, though a rule ignores it", async () => {
+  for (const secret of ["a/.env", "a/tls/ca.key", "a/.ovid/grid/secret"]) {
+    using project = new Project().write({ "a/grid.json": { security, agents }, [secret]: "x" });
+    const tracked = new RegExp(`${RegExp.escape(secret.split("/").at(-1))}, which is staged or`);
+    git(project.path, "init");
+    git(project.path, "add", "--all");
+    assertMatch(await problemsOf(project), tracked);
+    const author = ["-c", "user.name=a", "-c", "user.email=a@example.com"];
+    git(project.path, ...author, "-c", "commit.gpgsign=false", "commit", "--message", "first");
+    project.write({ ".gitignore": `${secret}\n` });
+    assertMatch(await problemsOf(project), tracked);
+    git(project.path, "rm", "--cached", secret);
+    assertEquals(await problemsOf(project), "");
+  }
+});
+
 Deno.test("checkSecrets() fails while git would add .env", async () => {
   using project = new Project().write({ "a/grid.json": { agents }, "a/.env": "" });
   git(project.path, "init");
