@@ -167,6 +167,8 @@ export interface Results {
     readonly blocked?: readonly BlockedWork[];
     /** With `forConsole`: all activities that the agent declares. */
     readonly activities?: readonly ActivityLoad[];
+    /** With `name`: the names that the work of the agent can have. Boxes of 0.7.0 send none. */
+    readonly names?: readonly string[];
   };
   /** The work as it was before; missing if none has this id. */
   "ovid.work": {

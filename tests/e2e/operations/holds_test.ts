@@ -74,6 +74,29 @@ Deno.test("a dead endpoint delays no other, and the operator is told what waits 
   assertEquals(site.received.slice(2), [0, 1, 2, 3].map((event) => `/mended ${event}`));
 });
 
+for (const isSharded of [false, true]) {
+  const where = isSharded ? "with shards" : "with one box";
+  Deno.test(`retry --failing passes if work was only held, and fails for a typo, ${where}`, async () => {
+    await using site = new Deliveries({ boxes: 1 });
+    const shard = { by: "endpoint", into: 2 };
+    await site.begin(isSharded ? { boxes: site.addresses, shard } : { box: site.addresses[0] });
+    await site.work("hold", "--all", "post");
+    await site.configure("bob", "live", 2);
+    assertMatch(
+      await site.work("retry", "--failing", "post"),
+      /nothing was retried\n.*release --all/,
+    );
+    await site.work("release", "--all", "post");
+    assertMatch(await site.work("retry", "--failing", "post"), /nothing was retried/);
+    for (const action of [[], ["retry"]]) {
+      const { code, stderr } = await ovid(["work", site.grid, "it", ...action, "--failing", "pos"]);
+      assertEquals(code, 1);
+      assertMatch(stderr, /Unknown work "pos" of agent it. Did you mean post/);
+    }
+    assertEquals((await ovid(["work", site.grid, "it", "cancel", "--failing", "post"])).code, 1);
+  });
+}
+
 browserTest("a hold that has reached only some shards is shown so", async () => {
   await using site = new Deliveries({ boxes: 3 });
   await site.begin({ boxes: site.addresses, shard: { by: "endpoint", into: 3, copies: 1 } });
