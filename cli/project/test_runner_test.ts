@@ -54,6 +54,7 @@ Deno.test("runTests() leaves out what a filter does not name, and wants a file",
   const { fine, said } = await run(source, "on");
   assertEquals(fine, true);
   assertMatch(said, /ok \| 1 passed \| 0 failed \| 1 filtered out/);
+  assertEquals((await run(source, "three")).fine, false);
   const nothing = { load: () => Promise.resolve(), print: () => {} };
   assertEquals(await runTests([], nothing), false);
 });
