@@ -82,7 +82,7 @@ linuxTest("a backup is marked as unfinished until all of it survives a power cut
   await add(loaded, "second");
   const marks = new Set();
   disk.onStep = (step) => {
-    const [, draft] = /^sync (backup-\w+)\/.*journal/.exec(step) ?? [];
+    const [, draft] = /^sync (backup-[^/]+\/draft)\/.*journal/.exec(step) ?? [];
     if (draft !== undefined) marks.add(textIfThere(disk.file(draft, "SHA256SUMS")));
   };
   let left;

@@ -12,7 +12,7 @@ import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { jsonLength, lengths } from "../../core/data/lengths.ts";
 import { describeIssues, type Schema, validate } from "../../core/schema/schema.ts";
-import { describeFileError, readBytes, updateFile } from "../shell/files.ts";
+import { describeFileError, readBytes, writeData } from "../shell/files.ts";
 
 const header = z.strictObject({
   gobby: z.literal(formatVersions.gobby),
@@ -33,9 +33,7 @@ export async function snapshot(
   const { entries, revision } = await readAll(gobby, options);
   const sorted = [...entries.values()].sort((a, b) => a.key < b.key ? -1 : 1);
   const lines = [{ gobby: formatVersions.gobby, revision, keys: sorted.length }, ...sorted];
-  updateFile(file, () => lines.map((line) => `${JSON.stringify(line)}\n`).join(""), {
-    isPrivate: true,
-  });
+  await writeData(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   return { revision, keys: sorted.length };
 }
 

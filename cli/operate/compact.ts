@@ -1,7 +1,12 @@
 // `ovid compact`: removes deleted and overwritten text from the files of a running grid.
 
+import { tmpdir } from "node:os";
+import { dirname } from "@std/path";
 import { compactBoxes } from "../../admin/compact.ts";
+import { removeAbandonedDrafts } from "../../admin/draft.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { checkGridFile } from "../../admin/load.ts";
+import { printable } from "../../core/text/escape.ts";
 import { clientFlags } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
@@ -18,6 +23,7 @@ export const command: Command = {
     `Removes all that was deleted or overwritten before the call from the journals, snapshots, logs and stores of all boxes,
 and gives the room back. The service goes on meanwhile. A box needs room for a copy of its largest store. Gobby drops its
 history of events. It lists what it has erased, and what has to stay, such as remembered answers and pending work.
+It also removes the copies of data that a killed backup, dump or restore of this user has left on this machine.
 It exits with 1 if it could not compact something, such as a box that is down. You can interrupt it, and run it again.
 With certificates, the client must have the right to control.`,
   operands: [1, 1],
@@ -31,6 +37,11 @@ With certificates, the client must have the right to control.`,
   async run(call) {
     const { grid } = await checkGridFile("compact", call.operands[0] ?? "", readGridOptions(call));
     const access = await accessAs("operator", call, grid);
+    const home = gridFolder(grid.file);
+    const drafts = removeAbandonedDrafts([home, dirname(home), tmpdir()]);
+    for (const path of drafts.removed) {
+      print(printable(`${path}: removed, since its command was killed`));
+    }
     const { boxes, kept, failures } = await compactBoxes(grid.boxes, {
       ...access,
       onProgress: printError,
@@ -48,6 +59,7 @@ With certificates, the client must have the right to control.`,
         const limit = until ? ` until ${new Date(until).toISOString()}; compact again then` : "";
         print(`  ${text}${limit}`);
       }
+      for (const path of drafts.kept) print(printable(`  ${path}, the draft of another command`));
       print("  earlier backups and exports, and what the boxes have printed");
     }
     for (const { box, missed } of boxes) {

@@ -98,7 +98,8 @@ function dumpRunning(
 ): Promise<number> {
   const reaching = readReach(call, loaded.grid);
   const only = agent.entry.id;
-  return withDraft({ dir: tmpdir(), prefix: "ovid-dump-" }, async (folder, signal) => {
+  const place = { dir: tmpdir(), prefix: "ovid-dump-", holdsData: true };
+  return withDraft(place, async (folder, signal) => {
     const reach = await reachOf(loaded, reaching);
     using target = new DumpTarget(folder);
     const options = { only, signal, onProgress: printError };

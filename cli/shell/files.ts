@@ -1,6 +1,6 @@
 // Reads and writes the files that users name.
 
-import { join } from "@std/path";
+import { basename, dirname, join } from "@std/path";
 import { type DraftPlace, inDraft } from "../../admin/draft.ts";
 import { describeFileError, readBytes, withoutSystemCalls } from "../../admin/files.ts";
 import { ifThere } from "../../box/if_there.ts";
@@ -87,6 +87,18 @@ export function updateFile(
   } finally {
     if (!isRenamed) ifThere(() => Deno.removeSync(draft));
   }
+}
+
+/** Replaces a file by data of a grid, which only its owner can read. A kill leaves only a draft, which `ovid compact` finds. */
+export async function writeData(path: string, text: string): Promise<void> {
+  const found = ifThere(() => Deno.lstatSync(path));
+  if (found !== undefined && !found.isFile) return writeInPlace(path, () => text, true);
+  const place = { dir: dirname(path), prefix: `${basename(path)}-`, holdsData: true };
+  await inDraft(
+    place,
+    (folder) =>
+      Promise.try(replaceFile, path, text, { draft: join(folder, "text"), mode: ownerOnly.file }),
+  );
 }
 
 /**
