@@ -133,6 +133,14 @@ export function withinTextLimit(text: string): string {
 /** How many characters of an error's message are stored. */
 export const errorLengthMax = 1000;
 
+/** Cuts the middle out of a long error, since its end often has the cause or the advice. */
+export function shortError(text: string, lengthMax = errorLengthMax): string {
+  if (text.length <= lengthMax) return text;
+  const gap = " [...] ";
+  const half = Math.floor((lengthMax - gap.length) / 2);
+  return (text.slice(0, half) + gap + text.slice(-half)).toWellFormed();
+}
+
 /** What is stored of an error beside its message. */
 export type StoredCause = {
   readonly name?: string;

@@ -31,6 +31,7 @@ import {
 import type { RowCounts } from "./row_counts.ts";
 import type { Rows } from "./rows.ts";
 import { StoredSessions } from "./stored_sessions.ts";
+import { UnsettledWork } from "./unsettled_work.ts";
 
 /** The ledger's part of a store's metadata. */
 export interface LedgerSummary {
@@ -45,7 +46,7 @@ export interface LedgerSummary {
 /** The callbacks of a stored ledger. */
 export interface LedgerOwner {
   /** Registers a function that undoes a change if the step is rolled back. */
-  undo(act: () => void): void;
+  readonly undo: (act: () => void) => void;
   /**
    * Called when the row of some work cannot be read. Unless this throws, the work counts as ended.
    */
@@ -78,6 +79,7 @@ const importedAtOnce = 256;
 export class StoredLedger {
   /** Counters to notify of each work row that is inserted or deleted. A fork has none. */
   rowCounts: RowCounts | undefined;
+  #unsettled: UnsettledWork | undefined;
   #ledger: Ledger | undefined;
   readonly #generations: LedgerSummary["generations"];
   readonly #queues: Map<string, number>;
@@ -128,6 +130,10 @@ export class StoredLedger {
   /** Counts the changes of idempotency keys and of work. */
   get revision(): number {
     return this.#revision;
+  }
+
+  get unsettled(): UnsettledWork {
+    return this.#unsettled ??= new UnsettledWork((key) => this.workIdsOf(key), this.#owner.undo);
   }
 
   /** A copy-on-write fork of this ledger, whose `rows` overlay this one's. */
@@ -355,6 +361,7 @@ export class StoredLedger {
     if (before !== undefined) this.#count(before, -1);
     if (after !== undefined) this.#count(after, 1);
     if (before === undefined || after === undefined) this.rowCounts?.note(rowKey, after ? 1 : -1);
+    this.#unsettled?.noteChange(last.work.origin.entity, id, after !== undefined);
     this.#touched?.set(id, [last.work, after?.queueKey]);
     this.#revision++;
     // Defer the rows of a new activity: most activities end before the next flush, and never need

@@ -13,7 +13,7 @@ import { dropVolatile, valuesIn } from "./entities.ts";
 import type { Amendment, Work } from "../records/ledger.ts";
 import { failCaller, readCaller } from "../requests/requests.ts";
 import { dataOf, type Step } from "../step.ts";
-import { isDetached, workOfEntity } from "./work.ts";
+import { isDetached, workAmong } from "./work.ts";
 import { isWaiting } from "../requests/waiting.ts";
 import { withoutHolder } from "./holders.ts";
 
@@ -36,7 +36,7 @@ export function deleteEntity(step: Step, key: string): boolean {
   detachQuestions(state, scope);
   for (const [name, own] of dropVolatile(step, key)) step.disarmTimer(name, own);
   const begun = new Set(scope.begunForEntity);
-  for (const [id, work] of [...workOfEntity(step, key)]) {
+  for (const [id, work] of unsettledWork(step, key)) {
     if (work.kind !== "alarm") {
       const marks = marksFor(work, begun.has(id));
       if (marks !== undefined) step.appendToLedger(["amended", id, marks]);
@@ -46,6 +46,11 @@ export function deleteEntity(step: Step, key: string): boolean {
     if (caller !== undefined) orphans.push(caller);
   }
   return dataOf(step).entities.has(key);
+}
+
+/** The work of an entity, without most of that which earlier deletions have dealt with. */
+function unsettledWork(step: Step, key: string): (readonly [id: string, work: Work])[] {
+  return [...workAmong(step, key, dataOf(step).ledger.unsettled.of(key))];
 }
 
 /**
@@ -75,19 +80,37 @@ export function failOrphans(step: Step): void {
   const mustAnswer = answer === null && step.instance.definition.strict;
   const all = caller === undefined || mayBeHeld || mustAnswer ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));
-  for (const [id, work] of [...workOfEntity(step, key)]) {
-    const { origin, isOrphan } = work;
-    if (isOrphan || origin.caller === undefined || !isWaiting(step, origin.caller)) continue;
-    if (scope.isDetached && !isDetached(step, work)) continue;
-    step.appendToLedger(["amended", id, { isOrphan: true }]);
-  }
+  markOrphanWork(step, key);
   if (waiting.length === 0) return;
-  for (const each of withoutHolder(step, key, waiting, { left: Infinity })) {
+  // A request in its first step can be held only by work that this step has begun.
+  const isFirstStep = orphans.length === 0 && scope.work === undefined && answer === null;
+  const unheld = withoutHolder(
+    step,
+    key,
+    waiting,
+    { left: Infinity },
+    isFirstStep ? scope.begun ?? [] : undefined,
+  );
+  for (const each of unheld) {
     failCaller(
       step,
       each,
       "deleted",
       `entity ${JSON.stringify(key)} was deleted while the request waited`,
     );
+  }
+}
+
+/** Marks the work on which a request waits, so that its end looks for orphans again. */
+function markOrphanWork(step: Step, key: string): void {
+  for (const [id, work] of unsettledWork(step, key)) {
+    const { origin: { caller }, isOrphan } = work;
+    if (step.scope?.isDetached && !isDetached(step, work)) continue;
+    if (!isOrphan && caller !== undefined && isWaiting(step, caller)) {
+      step.appendToLedger(["amended", id, { isOrphan: true }]);
+    }
+    if (work.kind !== "alarm" && marksFor(work, false) === undefined) {
+      dataOf(step).ledger.unsettled.settle(key, id);
+    }
   }
 }
