@@ -4,6 +4,7 @@
 
 import type { Expectation } from "../contract/definition.ts";
 import type { Json } from "../data/data.ts";
+import { fieldsOf } from "../data/record.ts";
 import { weakField } from "../data/weak_field.ts";
 import { unlessThrown } from "../error.ts";
 import { Execution } from "./execution.ts";
@@ -11,7 +12,7 @@ import type { Workflow } from "./flow.ts";
 import { signalFieldsOf } from "./protocol.ts";
 import { isCheapToReplay, type Run } from "./run.ts";
 import { isAccepted, valueOfSignal } from "./tasks.ts";
-import { parseOnce, readStored } from "./values.ts";
+import { parseOnce, readStored, type ValueSource } from "./values.ts";
 
 type Signal = { readonly name: string; readonly sent: Json };
 
@@ -86,12 +87,38 @@ function takerIn(
   { name, sent }: Signal,
 ): number | string {
   let refusal = "the run does not wait for this signal now";
+  if (replay.isOver) return refusal;
+  let copy: (() => unknown) | undefined;
   for (const [step, wait] of replay.open) {
-    if (wait.kind !== "signal" || wait.name !== name || !replay.awaits(step)) continue;
+    if (wait.kind !== "signal" || wait.name !== name) continue;
     if (run.steps[step] === undefined || run.steps[step].end !== undefined) continue;
-    const read = readStored(workflow, wait, sent, parseOnce(workflow, wait, sent));
-    if (read.ok && isAccepted(wait, valueOfSignal(wait, read.value))) return step;
     refusal = "the run waits for this signal, but does not accept these values";
+    copy ??= copierOf(workflow, wait, sent);
+    if (copy === undefined) break;
+    if (isAccepted(wait, valueOfSignal(wait, copy()))) return step;
   }
   return refusal;
 }
+
+/**
+ * Returns a function that gives each `accept` its own copy of a signal, since it may change that.
+ * Undefined if the schema refuses the signal. A run may have thousands of waits, so it is parsed once.
+ */
+function copierOf(
+  workflow: Workflow,
+  source: ValueSource,
+  sent: Json,
+): (() => unknown) | undefined {
+  const parsed = parseOnce(workflow, source, sent);
+  const read = () => readStored(workflow, source, sent, parsed);
+  const first = read();
+  if (!first.ok) return undefined;
+  const { value } = first;
+  return isFlat(value) ? () => ({ ...value }) : () => fieldsOf(read())["value"];
+}
+
+/** Whether a value is a plain object without objects in it. */
+const isFlat = (value: unknown): value is object =>
+  typeof value === "object" && value !== null &&
+  Object.getPrototypeOf(value) === Object.prototype &&
+  Object.values(value).every((each) => typeof each !== "object" || each === null);

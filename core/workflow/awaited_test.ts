@@ -1,4 +1,5 @@
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
+import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
 
 const awaited = ["yes", "no"];
@@ -206,4 +207,36 @@ Deno.test("awaited names only signals, and accept needs it", () => {
   assertThrows(() => flowRig(null, { awaited: "yes" }), TypeError, "awaited is not an array");
   const run = flowRig((flow) => flow.signal("yes", is(1)));
   assertMatch(run.request("start").answer.error, /Add awaited: \["yes"\] beside signals/);
+});
+
+Deno.test("a signal is parsed no more often if many steps wait for it", () => {
+  const parsesFor = (count: number) => {
+    let parses = 0;
+    const yes = z.object({ n: z.int().refine(() => ++parses > 0) });
+    const run = flowRig(function* (flow) {
+      yield* flow.all(Array.from({ length: count }, (_, n) => flow.signal("yes", is(n))));
+    }, { awaited: ["yes"], signals: { yes } });
+    run.request("start");
+    parses = 0;
+    assertEquals(run.request("yes", { n: count - 1 }).answer.status, "running");
+    return parses;
+  };
+  assertEquals(parsesFor(1000), parsesFor(100));
+});
+
+Deno.test("an accept that changes the signal does not change what the next one sees", () => {
+  for (const sent of [{ n: 1 }, { n: 1, list: [1] }]) {
+    const seen = [];
+    const accept = (signal) => {
+      seen.push(structuredClone(signal));
+      signal.list?.pop();
+      return ++signal.n === 0;
+    };
+    const run = flowRig(function* (flow) {
+      yield* flow.all([flow.signal("yes", { accept }), flow.signal("yes", { accept })]);
+    }, { awaited: ["yes"], signals: { yes: z.object({ n: z.int(), list: z.any().optional() }) } });
+    run.request("start");
+    run.request("yes", sent);
+    assertEquals(seen, [sent, sent]);
+  }
 });
