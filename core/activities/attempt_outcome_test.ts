@@ -1,4 +1,5 @@
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
+import { errorLengthMax, shortError } from "../error.ts";
 import { z } from "zod";
 import { NonRetryableError } from "../contract/activity.ts";
 import { messageWithCause, outcomeOfThrow, outcomeWith } from "./attempt_outcome.ts";
@@ -33,8 +34,11 @@ Deno.test("outcomeOfThrow() lets an attempt be repeated whose fetch was aborted"
 
 Deno.test("messageWithCause() names the errors of an AggregateError, also if that is the cause", () => {
   const cause = new AggregateError([new Error("refused"), new Error("refused"), "too late"]);
-  assertEquals(messageWithCause(cause), "AggregateError: refused; too late");
-  assertEquals(messageWithCause(new Error("no mail", { cause })), "no mail: refused; too late");
+  assertEquals(messageWithCause(cause, String), "AggregateError: refused; too late");
+  assertEquals(
+    messageWithCause(new Error("no mail", { cause }), String),
+    "no mail: refused; too late",
+  );
 });
 
 Deno.test("a result that is too large fails its activity, unless that must never give up", () => {
@@ -47,4 +51,38 @@ Deno.test("a result that is too large fails its activity, unless that must never
     { type: "failed", error: why, isFinal: true },
     { type: "done", unstorable: why },
   ]);
+});
+
+Deno.test("a long error keeps the beginning and the end of each cause", () => {
+  const long = (name: string, length: number) =>
+    `${name} begins ${"x ".repeat(length)}${name} ends`;
+  for (
+    const lengths of [[2000, 0, 0], [0, 2000, 0], [2000, 2000, 2000], [1e5, 0, 1e5], [300, 0, 0]]
+  ) {
+    const names = ["query", "driver", "server"];
+    const error = names.reduceRight(
+      (cause, name, at) => new Error(long(name, lengths[at]), { cause }),
+      undefined,
+    );
+    const stored = shortError(`step save failed: ${outcomeOfThrow(error).error}`);
+    assert(stored.length <= errorLengthMax);
+    for (const name of names) {
+      assert(stored.includes(`${name} begins`) && stored.includes(`${name} ends`));
+    }
+  }
+});
+
+Deno.test("a cause that a long message quotes in its middle is kept, and a secret is never cut in two", () => {
+  const cause = new Error("duplicate key");
+  const secret = "s3cr3t".repeat(5);
+  for (let at = 150; at < 250; at++) {
+    const message = `${"x".repeat(at)} ${secret} ${"y".repeat(900)} duplicate key ${
+      "z".repeat(900)
+    }`;
+    const text = messageWithCause(
+      new Error(message, { cause }),
+      (all) => all.replace(secret, "***"),
+    );
+    assert(text.endsWith(": duplicate key") && !text.includes("s3"), text);
+  }
 });

@@ -2,7 +2,7 @@
 
 import { copyJson, type Json } from "../data/data.ts";
 import { validateValueBytes } from "../data/lengths.ts";
-import { causeOf, errorLengthMax, messageOf } from "../error.ts";
+import { causeOf, messageOf, shortError } from "../error.ts";
 import { dropUnknown } from "../schema/fields/unknown.ts";
 import { describeJsonMismatch } from "../schema/quick_check.ts";
 import { trimResult } from "../schema/trim_result.ts";
@@ -29,7 +29,7 @@ export function endingWith({ output: schema, unknownFields }: Workflow, returned
 }
 
 export function failureOf(thrown: unknown, isUndoFailed = false): Ending {
-  const error = messageOf(thrown).slice(0, errorLengthMax);
+  const error = shortError(messageOf(thrown));
   if (thrown instanceof CancelledError) return { status: "cancelled", error };
   const cause = causeOf(thrown instanceof StepFailedError ? thrown.cause : thrown);
   return { status: "failed", error, ...cause && { cause }, ...isUndoFailed && { isUndoFailed } };

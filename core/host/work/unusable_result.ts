@@ -3,7 +3,7 @@
 // card. A retry would return the same result. So the work waits for repair, listed as failing.
 
 import { successPrefix } from "../../messages/work_wording.ts";
-import { errorLengthMax } from "../../error.ts";
+import { shortError } from "../../error.ts";
 import type { Activity, KeptResult, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { postponement } from "./work.ts";
@@ -27,7 +27,7 @@ export function awaitRepair(
   result?: KeptResult,
 ): void {
   const { name, throws = 0, origin: { entity: key } } = work;
-  const error = (successPrefix + why).slice(0, errorLengthMax);
+  const error = shortError(successPrefix + why);
   step.note(unusableNote, { name, id, ...key !== undefined && { key }, error });
   if (result !== undefined) {
     step.appendToLedger(postponement(step, [id, work], error, result, true));
