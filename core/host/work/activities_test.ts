@@ -202,9 +202,9 @@ function timeoutsOf(agent, first, count) {
   return seconds;
 }
 
-test("a default timeout doubles up to an hour", {}, (agent, first) => {
-  assertEquals(timeoutsOf(agent, first, 9), [30, 60, 120, 240, 480, 960, 1920, 3600, 3600]);
-  assertMatch(errorOf(agent), /within 3600000 ms; set timeoutMs of activity work/);
+test("a default timeout doubles up to 8 minutes", {}, (agent, first) => {
+  assertEquals(timeoutsOf(agent, first, 9), [30, 60, 120, 240, 480, 480, 480, 480, 480]);
+  assertMatch(errorOf(agent), /within 480000 ms; set timeoutMs of activity work/);
 });
 
 for (const options of [{ timeoutMs: 30_000 }, { attempts: 5 }]) {

@@ -1,6 +1,6 @@
 // Ends attempts that an outage has left hanging. A default timeout doubles so that slow work can
 // finish. But the "long" attempts that result would keep their slots, and block their queues, for
-// up to an hour after a silent provider has returned.
+// minutes after a silent provider has returned.
 //
 // From outside, a hung attempt looks like a slow one. Only a newer attempt can tell them apart:
 //

@@ -1,6 +1,6 @@
 // Durable questions between two hosts, whose link is the test.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
@@ -208,3 +208,28 @@ for (const cancelsFirst of [false, true]) {
     assertEquals(asker.durable.get("k").status, "cancelled");
   });
 }
+
+Deno.test("a durable question that would never be repeated or given up is refused", () => {
+  const day = 86_400_000;
+  const silent = [{ retryMs: Infinity }, { retryMs: day + 1 }, { retryMs: 1e15, timeoutMs: 1e12 }];
+  for (const options of silent) {
+    const { ask, asker } = linked();
+    assertEquals(ask([{ n: 0 }], options).filter(({ type }) => type === "put"), []);
+    assertMatch(String(asker.errors), /Set retryMs or timeoutMs to at most a day/);
+  }
+  for (const options of [{ retryMs: day }, { retryMs: Infinity, timeoutMs: 500 }]) {
+    assertEquals(linked().ask([{ n: 0 }], options).length, 1);
+  }
+});
+
+Deno.test("a stored question that was to be asked only once does not block its pair", () => {
+  const { ask, asker, pass, taken } = linked();
+  ask(puts(2), { retryMs: 77 });
+  asker.image.records = asker.image.records.map((each) =>
+    each.replace('"retryMs":77', '"retryMs":null')
+  );
+  asker.restart({ ...party });
+  asker.advance(0);
+  pass(1000);
+  assertEquals(taken(), [0, 1]);
+});
