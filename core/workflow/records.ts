@@ -244,6 +244,7 @@ function withoutValues(run: Run): Run {
       beginning: {
         version: beginning.version,
         seed: beginning.seed,
+        ...beginning.generation !== undefined && { generation: beginning.generation },
         ...beginning.format && { format: beginning.format },
         ...beginning.digests && { digests: beginning.digests },
       },

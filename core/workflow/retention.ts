@@ -38,6 +38,12 @@ export function expire(workflow: Workflow, run: Run, ctx: RunContext): void {
   // Before format 8, a key without a run may hold signals.
   if (workflow.retentionMs !== undefined || run.status === "unknown") {
     report(run, ctx, untakenSignals(run));
-    ctx.delete();
+    deleteRun(run, ctx);
   } else ctx.append(["dropped"]);
+}
+
+/** Deletes a run, so that the next one with its key has another identity. */
+export function deleteRun({ beginning }: Run, ctx: RunContext): void {
+  if (beginning?.generation !== undefined) ctx.endGeneration(beginning.generation);
+  ctx.delete();
 }

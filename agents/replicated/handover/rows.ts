@@ -11,7 +11,7 @@ import {
   joinShares,
   keysOf,
 } from "../../../core/host/transfer/division.ts";
-import { keepLatestStarts } from "../../../core/host/transfer/latest_starts.ts";
+import { keepHighestMarkers } from "../../../core/host/transfer/highest_markers.ts";
 import { type Ledger, ledgerOf, storedOf } from "../../../core/host/records/ledger.ts";
 import { formatAttrsRecord, isAttrsRecord } from "../../../core/host/records/recorded_attrs.ts";
 import {
@@ -128,7 +128,7 @@ export class RowIntake {
    */
   constructor(division: Division, data?: KeyedData) {
     this.#division = division;
-    this.#keeps = keepLatestStarts(data?.isArriving ? data : undefined);
+    this.#keeps = keepHighestMarkers(data?.isArriving ? data : undefined);
     this.bookmarks = data?.isArriving ? { ...data.sources } : {};
   }
 
@@ -162,7 +162,7 @@ export function* allRowsOf(
   division: Division,
   attrs: Json,
 ): Generator<string[], void> {
-  const keeps = keepLatestStarts();
+  const keeps = keepHighestMarkers();
   for (const data of sources) {
     let bookmark: string | undefined;
     do {

@@ -28,6 +28,7 @@ export interface SandboxesOptions extends SandboxDuties {
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   readonly seed: bigint;
   readonly loss: number;
+  readonly gridId: () => string | undefined;
   readonly restoreOf: (agent: AgentId) => string | undefined;
   readonly isClient: (agent: AgentId) => boolean;
   readonly takesTyped: (box: BoxId) => boolean;
@@ -172,6 +173,7 @@ export class Sandboxes implements Elsewhere {
         takes,
         receivers,
         loss,
+        gridId: this.#options.gridId(),
         restore: restoreOf(agent),
         seed: own,
         untyped: grid.boxes.filter((peer) => peer !== box && !takesTyped(peer)),

@@ -32,6 +32,7 @@ type InheritedOptions = AllNamed<
     | "outerBudget"
     | "confirmsStarts"
     | "timesAttempts"
+    | "gridId"
     | "restoreOf"
     | "lossOf"
   >
@@ -172,6 +173,7 @@ export class SystemAccess {
       outerBudget: effects.budget,
       confirmsStarts,
       timesAttempts,
+      gridId: effects.options.gridId,
       restoreOf: () => effects.options.restoreOf?.(self),
       lossOf: () => effects.options.lossOf?.(self),
     };

@@ -11,6 +11,7 @@
 //   KIND held           alarms and activities that wait for an operator
 //   given up            activities that have failed permanently, by the time of their eviction
 //   question TO         durable questions to one agent, by number
+//   key generations     the markers of ../work/generations.ts, which are no work
 //
 // So no queue blocks another, and a scan stops at the first work that is not due. Work is also
 // indexed by entity under `of ENTITY ID`, and under `failing ENTITY ID` if it has an error.
@@ -20,7 +21,7 @@
 // `window NAME VALUE ORDER ID`, latest first. See ../work/value_queues.ts.
 
 import { boundOf, rowKeyOf, sortable, type StoreReader, textOfRowKey } from "../../store.ts";
-import { isPostponed, isQueued, numberOf, type Work } from "../records/ledger.ts";
+import { isGeneration, isPostponed, isQueued, numberOf, type Work } from "../records/ledger.ts";
 
 export const freshAlarmQueue = "alarm set";
 
@@ -37,6 +38,8 @@ export const heldAlarmQueue = "alarm held";
 export const behindQueue = (name: string): string => `behind ${name}`;
 
 export const givenUpQueue = "given up";
+
+const generationQueue = "key generations";
 
 /**
  * The name of the counter of failing work. Counters are stored with the queue sizes, and have no
@@ -59,7 +62,7 @@ export function countersOf(work: Work): string[] {
   const { error, isHeld, isGivenUp, queue } = work;
   const counters: string[] = [];
   if (error !== undefined && !isGivenUp) counters.push(failingCounter);
-  if (isHeld) counters.push(heldCounter);
+  if (isHeld && !isGeneration(work)) counters.push(heldCounter);
   if (queue !== undefined && work.kind === "activity") {
     counters.push(ruleCounter(work.name, queue.rule, queueOf(work)));
   }
@@ -68,7 +71,9 @@ export function countersOf(work: Work): string[] {
 
 /** How many pieces of work a ledger has, given the sizes of its queues and counters. */
 export function countWork(sizes: ReadonlyMap<string, number>): number {
-  const queues = sizes.entries().filter(([name]) => !name.startsWith("count "));
+  const queues = sizes.entries().filter(([name]) =>
+    !name.startsWith("count ") && name !== generationQueue
+  );
   return queues.reduce((sum, [, size]) => sum + size, 0);
 }
 
@@ -82,7 +87,7 @@ export const questionQueue = (to: string): string => `question ${to}`;
 export function queueOf(work: Work): string {
   if (work.kind === "question") return questionQueue(work.to);
   if (work.isGivenUp) return givenUpQueue;
-  if (work.isHeld) return `${work.kind} held`;
+  if (work.isHeld) return isGeneration(work) ? generationQueue : `${work.kind} held`;
   if (isQueued(work)) return behindQueue(work.name);
   if (work.kind === "activity" && isPostponed(work)) return postponedQueue;
   const queues = work.kind === "alarm" ? alarmQueues : activityQueues(work.name);
@@ -90,12 +95,12 @@ export function queueOf(work: Work): string {
 }
 
 /**
- * Splits a queue's name into the kind of its work and, for activities, their name. A counter and
- * the given-up queue hold no pending work, and have no kind.
+ * Splits a queue's name into the kind of its work and, for activities, their name. A counter,
+ * the given-up queue and the generations hold no pending work, and have no kind.
  */
 export function parseQueue(queue: string): { readonly kind?: Work["kind"]; readonly name: string } {
   const [first, name = ""] = queue.split(" ");
-  if (first === "count" || queue === givenUpQueue) return { name };
+  if (first === "count" || queue === givenUpQueue || queue === generationQueue) return { name };
   return { kind: first === "alarm" || first === "question" ? first : "activity", name };
 }
 

@@ -4,7 +4,7 @@
 //
 // - Entities, their pending work and their idempotency keys go to the shard of the entity's key.
 // - Callers' sessions go to all shards, since a session does not say which entities it addressed.
-// - Holds on activities go to all shards too.
+// - Markers, such as holds on activities, go to all shards too.
 //
 // Each replica of a shard joins the shares by itself, and again when it replays its log. So a
 // change to how shares are joined is a change of the stored format.
@@ -224,9 +224,11 @@ function dividedWork(work: Work, ledger: Ledger | undefined, division: Division)
  */
 function inOrder(work: [id: string, work: Work][]): [id: string, work: Work][] {
   const beginOf = (each: Work) => each.kind === "question" ? each.number : each.since * 1000;
-  // Alarms are not sorted: their order does not matter, and there may be many.
-  const alarms = work.filter(([, { kind }]) => kind === "alarm");
-  const others = work.filter(([, { kind }]) => kind !== "alarm");
+  // Alarms are not sorted: their order does not matter, and there may be many. Of the markers with
+  // one id, the highest comes last, and so is kept.
+  const isAlarm = (each: Work) => each.kind === "alarm" && !isMarker(each);
+  const alarms = work.filter(([, each]) => isAlarm(each));
+  const others = work.filter(([, each]) => !isAlarm(each));
   return [...alarms, ...others.sort(([, a], [, b]) => beginOf(a) - beginOf(b))];
 }
 

@@ -7,6 +7,7 @@
 //
 // Each chain of causes begins with a random identity, such as that of an alarm which a client's
 // request has set. So two grids, two entities, or two lives of one entity share no identity.
+// The chain of a run begins with an identity from its key instead: see generations.ts.
 
 import { optionsOf } from "../../contract/tags.ts";
 import type { Json } from "../../data/data.ts";

@@ -1,5 +1,6 @@
 // A marker stores one time of day for an activity as a whole, such as when its hold began. The
-// marker of a release (restore_hold.ts) has the id of a restore in place of an activity.
+// marker of a release (restore_hold.ts) has the id of a restore in place of an activity, and
+// that of a generation (generations.ts) stores a count for some keys.
 //
 // Each shard stores a marker as a held alarm, which never fires. Snapshots, replicas and backups
 // thus need no special case.
@@ -19,6 +20,9 @@ export function hasMarker(
   return step.instance.data?.ledger.queues.has(heldAlarmQueue) === true &&
     findWork(step, idOf(marker, activity)) !== undefined;
 }
+
+export const findMarker = (step: Step, marker: MarkerName, activity: string): number | undefined =>
+  findWork(step, idOf(marker, activity))?.since;
 
 export function setMarker(step: Step, marker: MarkerName, activity: string, time: number): void {
   step.appendToLedger(["begun", idOf(marker, activity), {

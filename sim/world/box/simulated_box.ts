@@ -253,6 +253,7 @@ export class SimulatedBox {
         limits: drawStoreLimits(lifeSeed),
         rules: this.#storeRules,
       },
+      gridId: () => `simulated ${seed}`,
       restoreOf: this.#options.restoreOf,
       isDelayed: this.#options.localMail.isDelayed,
       isClient: (agent) => agent === operatorName || staging?.isClient(agent) === true,
