@@ -107,6 +107,11 @@ Deno.test("ovid vr server founds no second group in another folder, and rejoins 
   await eventually("a member", async () => (await servers.look(0))?.log?.commit > 0);
   await servers.kill(1);
   assertEquals(await ask("GET a\n"), value);
+
+  // The server that has rejoined knows its group, too.
+  await servers.kill(2);
+  const other = servers.start(1, "--data", `${elsewhere}-new1`);
+  await eventually("the objection", () => other.stderr.includes("ignores all mail from"));
 });
 
 Deno.test("cut links are cut: a group without any does nothing, and goes on when they are whole again", async () => {
