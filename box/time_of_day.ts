@@ -2,6 +2,7 @@
 // theirs. core/grid/grid_clock.ts decides which time counts.
 
 import { type ClockOffset, GridClock, needsOwnClock } from "../core/grid/grid_clock.ts";
+import { clockJumpMs } from "../core/host/clock_jumps.ts";
 import type { HostOptions } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import { formatSpan } from "../core/text/span.ts";
@@ -9,8 +10,8 @@ import type { Clock } from "../transport/clock.ts";
 import type { Mesh } from "../transport/mesh/mesh.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
 
-/** A box tells its time when a link comes up, when its clock has jumped by this much, and this often. */
-const telling = { jumpMs: 1000, everyMs: 60_000 };
+/** A box tells its time when a link comes up, when its clock has jumped, and this often. */
+const tellEveryMs = 60_000;
 
 /** What to say after the name of a box whose clock differs. */
 export function describeOffset({ aheadMs, peer }: ClockOffset): string {
@@ -86,8 +87,8 @@ export class TimeOfDay {
   tick(mesh: Pick<Mesh, "tellTime">): void {
     const at = this.#clock.now();
     const origin = this.#clock.wallNow() - at;
-    const hasJumped = Math.abs(origin - this.#told.origin) > telling.jumpMs;
-    if (hasJumped || at - this.#told.at >= telling.everyMs) {
+    const hasJumped = Math.abs(origin - this.#told.origin) > clockJumpMs;
+    if (hasJumped || at - this.#told.at >= tellEveryMs) {
       this.#told = { at, origin };
       mesh.tellTime();
     }

@@ -10,6 +10,7 @@ import type { RecordingContext } from "./handlers/context.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import { EffectRecorder, type HostCounters } from "./handlers/effects.ts";
 import type { Budget } from "./budget.ts";
+import { advanceWork, ClockJumps } from "./clock_jumps.ts";
 import { restartFromDisk } from "./handlers/faults.ts";
 import { Dispatcher, type Item } from "./scheduling/dispatcher.ts";
 import { Scheduler } from "./scheduling/scheduler.ts";
@@ -65,6 +66,7 @@ export class Host {
   readonly #scheduler: Scheduler;
   readonly #effects: EffectRecorder;
   readonly #queue = new Queue<Item>();
+  readonly #clockJumps = new ClockJumps();
   /** The cached value of {@linkcode stored}; undefined when it must be computed again. */
   #stored: Map<KeyedData, AgentId> | undefined;
 
@@ -114,6 +116,7 @@ export class Host {
    */
   boot(now: number, images: ReadonlyMap<AgentId, DurableImage> = new Map()): Batch {
     this.#effects.now = now;
+    this.followClock(now);
     for (const [id, { context: { instance } }] of this.#dispatcher.agents) {
       if (instance.tainted) finish(instance.rebuild(images.get(id)));
       this.#queue.push({ kind: "start", agent: id });
@@ -157,6 +160,19 @@ export class Host {
   settle(now: number): Batch {
     this.#begin(now);
     return this.#scheduler.settle();
+  }
+
+  /**
+   * Brings pending work forward if the wall clock has jumped forward since the last call. Returns
+   * whether a timer has moved, so that the driver must take a step.
+   *
+   * @internal
+   */
+  followClock(now: number): boolean {
+    const { options, timers } = this.#effects;
+    const ms = this.#clockJumps.take(options.wallNow?.() ?? now, now);
+    if (ms === 0) return false;
+    return this.#instances.filter((each) => advanceWork(each, timers, { now, ms })).length > 0;
   }
 
   /**

@@ -359,6 +359,15 @@ export class World {
     return this.#boxes.get("look at", box).timeOfDay;
   }
 
+  /**
+   * Lets a box notice that its time of day has been changed.
+   *
+   * @internal
+   */
+  followClock(box: string): void {
+    this.#boxes.get("look at", box).followClock();
+  }
+
   /** Counters of the disk of a box. */
   disk(box: string): Readonly<DiskCounters> {
     return this.#boxes.get("look at", box).disk.counters;

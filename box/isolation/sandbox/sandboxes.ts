@@ -7,6 +7,7 @@ import type { DurableImage, Input } from "../../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
+import { ClockJumps } from "../../../core/host/clock_jumps.ts";
 import type { Snapshot } from "../../../core/host/journal/journal_format.ts";
 import { omittedRoutesOf } from "../../../core/grid/omitted_routes.ts";
 import { nameOfProxy } from "../../../core/grid/parts.ts";
@@ -46,6 +47,7 @@ export class Sandboxes implements Elsewhere {
   readonly #agents = new Map<AgentId, SandboxAgent>();
   /** The agents that a change has stopped in order to start them again. They have data, but no state. */
   readonly #paused = new Set<AgentId>();
+  readonly #clockJumps = new ClockJumps();
 
   constructor(options: SandboxesOptions) {
     this.#options = options;
@@ -95,6 +97,13 @@ export class Sandboxes implements Elsewhere {
     const name = grid.agents.has(from) ? nameOfProxy(box, from) : undefined;
     const envelope = { ...input.envelope, from: name ?? from };
     this.#agents.get(agent)?.take({ ...input, envelope }, isCaller(from, this.#options));
+  }
+
+  /** Wakes all agents if the machine's clock has jumped forward, so that their hosts can follow it. */
+  followClock(): void {
+    const { clock } = this.#options;
+    if (this.#clockJumps.take(clock.wallNow(), clock.now()) === 0) return;
+    for (const agent of this.#agents.values()) agent.wake();
   }
 
   /** The agents that have lately had more calls than they could answer. */

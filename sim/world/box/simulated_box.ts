@@ -525,6 +525,14 @@ export class SimulatedBox {
     this.#clock.drift(atUs, driftPpm);
     this.#emitEvent({ kind: "clock", jumpUs, driftPpm });
     this.#life?.commit.wakeUp.clockChanged();
+    this.followClock();
+  }
+
+  /** Lets the box notice a jump of its wall clock, as a real one does with its next heartbeat. */
+  followClock(): void {
+    if (this.#life?.host.followClock(this.#now)) {
+      this.#at(this.#time.nowUs, () => this.inbox.take([]));
+    }
   }
 
   /** See `World.skip`. */
