@@ -3,7 +3,7 @@
 
 import type { SystemContext } from "../../core/host/system_agent.ts";
 
-/** Returns `mail` with the running handler's trace context; without telemetry, `mail` itself. */
+/** Returns `mail` with the running handler's trace context; without one, `mail` itself. */
 export function withTrace<Mail extends object>(mail: Mail, ctx: SystemContext): Mail {
   const trace = ctx.system.tracing.toSave;
   return trace === undefined ? mail : { ...mail, trace };

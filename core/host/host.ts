@@ -235,7 +235,7 @@ export class Host {
     if (instance.status === "faulted") {
       // The time of the rebuild does not count towards `faultWindowMs`. Otherwise an agent that is
       // slow to rebuild would never reach `faultsMax`, and could fail and be rebuilt for ever.
-      const missedMs = now - instance.faultedAt;
+      const missedMs = now - (instance.faultedAt ?? now);
       instance.faultsAt = instance.faultsAt.map((at) => at + missedMs);
       instance.status = "idle";
       this.#queue.push({ kind: "start", agent });

@@ -5,6 +5,7 @@ import type { DeviceEvents } from "../contract/devices.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentId } from "../id.ts";
 import type { Envelope } from "./envelope.ts";
+import { isStartTrace } from "./start_trace.ts";
 import { isSameTrace } from "./traceparent.ts";
 
 /**
@@ -31,7 +32,7 @@ export interface SpanMaker {
 }
 
 /**
- * The trace context of one host. Its methods do nothing without telemetry.
+ * The trace context of one host. Without telemetry, it keeps only the traces of start_trace.ts.
  *
  * @internal
  */
@@ -48,13 +49,15 @@ export class TraceContext {
 
   /** The trace to save with a message that is sent later. */
   get toSave(): string | undefined {
-    return this.spans && this.current;
+    return this.spans !== undefined || isStartTrace(this.current) ? this.current : undefined;
   }
 
   /** Switches to a trace, or to none. Returns the previous one. */
   enter(trace: string | undefined): string | undefined {
     const previous = this.current;
-    if (this.spans !== undefined) this.current = trace;
+    if (this.spans !== undefined || isStartTrace(trace) || isStartTrace(previous)) {
+      this.current = trace;
+    }
     return previous;
   }
 

@@ -16,6 +16,7 @@ import type { Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import type { Batch, Envelope, Fault, Outgoing } from "../../../core/messages/envelope.ts";
+import { isStartTrace } from "../../../core/messages/start_trace.ts";
 import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -338,6 +339,7 @@ function holdBundle({ held }: Executor, records: readonly string[], mail?: Execu
  */
 function takeFault(step: ExecutorStep, fault: Fault): void {
   const { state, ctx } = step;
+  state.hasFaulted = true;
   if (!fault.isOfSender) {
     state.faultsAt = [...state.faultsAt.filter((at) => at > ctx.now - faultWindowMs), ctx.now];
   }
@@ -497,8 +499,8 @@ function releaseSteps(step: ExecutorStep, term: number, steps: readonly Uncommit
 }
 
 /**
- * Sends the agent's messages through the proxies on their receivers' boxes. Unless tracing is on,
- * all messages for this box are batched into one.
+ * Sends the agent's messages through the proxies on their receivers' boxes. The messages for this
+ * box that have no trace are batched into one.
  */
 function sendViaProxy(step: ExecutorStep, term: number, sends: readonly Outgoing[]): void {
   const { state, state: { lastClient }, ctx, grid } = step;
@@ -509,7 +511,8 @@ function sendViaProxy(step: ExecutorStep, term: number, sends: readonly Outgoing
   for (const { to, message, trace } of sends) {
     const box = lastClient?.agent === to ? undefined : proxyBoxFor(step, to);
     const proxy = box === undefined ? state.proxies.get(to) ?? own : proxyOn(box, ctx.attrs.name);
-    if (proxy === own && tracing.spans === undefined) local.push({ to, message });
+    const isTraced = tracing.spans !== undefined || isStartTrace(trace);
+    if (proxy === own && !isTraced) local.push({ to, message });
     else if (proxy !== undefined) {
       const previous = tracing.enter(trace);
       ctx.system.passTo(proxy, { type: "ovid.hand", term, to, message });
@@ -518,7 +521,9 @@ function sendViaProxy(step: ExecutorStep, term: number, sends: readonly Outgoing
   }
   const [first, ...more] = local;
   if (first === undefined || own === undefined) return;
+  const previous = tracing.enter(undefined);
   ctx.system.passTo(own, { type: "ovid.hand", term, ...first, ...more.length > 0 && { more } });
+  tracing.enter(previous);
 }
 
 /**

@@ -46,6 +46,10 @@ Deno.test("classifyFault() stops an agent only for its own faults, and tells a s
     [{ awaited: "request" }, "sender", "agent", true],
     [{ awaited: "request", isPostponed: true }, "sender", "agent", false],
     [{ sender: "client", interruption: "deferred" }, "sender", "agent", false],
+    [{ ...last, sender: "agent", isOfStart: true }, "agent", "never", false],
+    [{ sender: "agent", isOfStart: true, awaited: "request" }, "agent", "agent", true],
+    [{ ...entity, sender: "agent", isOfStart: true }, "sender", "entity", false],
+    [{ isRolledBack: true, sender: "agent", isOfStart: true }, "sender", "entity", false],
     [{ interruption: "final" }, "agent", "agent", false],
     [{ interruption: "final", isOfEntity: true }, "sender", "agent", false],
   ];

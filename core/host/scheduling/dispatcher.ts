@@ -6,6 +6,7 @@ import type { CompactionPass } from "../../contract/compaction.ts";
 import { proxyOn } from "../../grid/parts.ts";
 import type { AgentId, BoxId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
+import { startTraceOf } from "../../messages/start_trace.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "../handlers/context.ts";
 import type { CausalDependency, EffectRecorder, HostCounters } from "../handlers/effects.ts";
@@ -200,6 +201,10 @@ export class Dispatcher {
     if (fieldWithNaN !== undefined) {
       note("state.nan", `its durable state has NaN in ${fieldWithNaN}`);
     }
+    const { options: { seed, followsFault }, now, tracing } = this.#effects;
+    if (followsFault || instance.faultedAt !== undefined) {
+      tracing.enter(instance.startTrace = startTraceOf(seed, context.self, now));
+    }
     const start: Handler = (state) => {
       if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
       if (definition.activities !== undefined) resumeAttempts(context);
@@ -253,6 +258,7 @@ export class Dispatcher {
     } else this.#effects.budget?.sweeps.noteMessage(this.#effects.now, envelope);
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#effects.tracing.current = trace;
+    else if (envelope.trace !== undefined) this.#effects.tracing.enter(envelope.trace);
     const limited = limitedMail(context, handler, envelope, deferredMail);
     this.#run(context, from, limited, message, context);
   }
