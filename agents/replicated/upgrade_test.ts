@@ -273,6 +273,16 @@ for (const consensus of ["vr", "paxos"]) {
     }
   });
 
+  Deno.test(`${consensus}: a replica that cannot apply its group's log ends, and the others go on`, () => {
+    const { grid, sell } = open();
+    grid.start(third, tillWith((price) => price === 13 ? assert(false, "a bug") : price));
+    assertEquals(sell(13), [14, 1]);
+    grid.world.runFor(2000);
+    const faults = grid.world.failures.map(({ fault: { agent, then } }) => [agent, then]);
+    assertEquals(faults.at(-1), [replicas[2], "stopped"]);
+    assertEquals(sell(1), [15, 1]);
+  });
+
   Deno.test(`${consensus}: replicas that all differ say so and go on, and a new version makes them equal`, () => {
     let calls = 0;
     const { grid, sell, journals } = open(tillWith((price) => price * 2 ** ++calls));
