@@ -16,6 +16,9 @@ export class SandboxInputs {
   readonly #others = new InputQueue<Input>();
   /** The inputs that the last step had no time for. They can no longer expire, so they are kept few. */
   #untaken: Input[] = [];
+  /** The inputs of a step that has filled the memory. Each gets a step of its own, to find the cause. */
+  #suspects: Input[] = [];
+  #lastSuspect: Input | undefined;
   #stepInputs = 1;
   #isCallersTurn = false;
   /** The request whose waiting copies are dropped. */
@@ -26,7 +29,7 @@ export class SandboxInputs {
   }
 
   get size(): number {
-    return this.#callers.size + this.#others.size + this.#untaken.length;
+    return this.#callers.size + this.#others.size + this.#untaken.length + this.#suspects.length;
   }
 
   /** Returns false if the input is dropped. */
@@ -41,6 +44,8 @@ export class SandboxInputs {
 
   /** Removes the inputs for the next step. */
   forStep(now: number): Input[] {
+    this.#lastSuspect = this.#suspects.shift();
+    if (this.#lastSuspect !== undefined) return [this.#lastSuspect];
     const inputs = this.#untaken.splice(0);
     while (inputs.length < this.#stepInputs && this.size > 0) {
       this.#isCallersTurn = !this.#isCallersTurn;
@@ -51,10 +56,23 @@ export class SandboxInputs {
     return inputs;
   }
 
-  /** A request has reached the time limit. Its sender has repeated it meanwhile, and each copy would take as long. */
+  /**
+   * A step has filled the memory, and so has had no effect. Returns the input that is to blame, if that is known.
+   * Otherwise the inputs are tried again.
+   *
+   * @param hadOwnWork Whether the step has also run timers, or messages of the agent to itself.
+   */
+  findCulprit(inputs: readonly Input[], hadOwnWork: boolean): Input | undefined {
+    const [first] = inputs;
+    if (inputs.length === 1 && (!hadOwnWork || first === this.#lastSuspect)) return first;
+    this.#suspects.push(...inputs);
+  }
+
+  /** A request has reached a limit. Its sender has repeated it meanwhile, and each copy would do the same. */
   dropCopiesOf(input: Input | undefined): void {
     this.#dropped = requestIn(input);
     this.#untaken = this.#untaken.filter((each) => !this.#isDropped(each));
+    this.#suspects = this.#suspects.filter((each) => !this.#isDropped(each));
   }
 
   #isDropped(input: Input): boolean {

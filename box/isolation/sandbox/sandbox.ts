@@ -23,6 +23,10 @@ export type SandboxStarter = (limits: SandboxLimits) => Deno.ChildProcess;
 /** The error of a sandbox that died or broke the protocol. */
 export class SandboxDeath extends Error {
   override readonly name = "SandboxDeath";
+
+  constructor(text: string, readonly isOfMemory: boolean) {
+    super(text);
+  }
 }
 
 /** How much longer the box waits than the sandbox's supervisor, in case the supervisor itself is stopped. */
@@ -81,9 +85,9 @@ export class Sandbox {
     await this.#child.status;
   }
 
-  #die(text: string): void {
+  #die(text: string, isOfMemory = false): void {
     if (this.#death === undefined) {
-      this.#death = new SandboxDeath(text);
+      this.#death = new SandboxDeath(text, isOfMemory);
       this.#over.resolve();
       // It may have ended already.
       unlessThrown(() => this.#child.kill("SIGKILL"));
@@ -109,12 +113,13 @@ export class Sandbox {
     const full = signal === "SIGTRAP" || signal === "SIGABRT" || code === 133 || code === 134;
     this.#die(
       `Its process ended with ${signal ?? code}${full ? ", as one does whose memory is full" : ""}`,
+      full,
     );
   }
 
   #takeLine(line: string): void {
     const answer = parseAnswer(line);
-    if (answer !== undefined && "dead" in answer) return this.#die(answer.dead);
+    if (answer !== undefined && "dead" in answer) return this.#die(answer.dead, answer.isOfMemory);
     if (answer === undefined || this.#waiting === undefined) {
       return this.#die("It sent an unexpected message");
     }

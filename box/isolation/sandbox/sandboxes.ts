@@ -31,7 +31,6 @@ export interface SandboxesOptions extends SandboxDuties {
   readonly loss: number;
   readonly gridId: () => string | undefined;
   readonly restoreOf: (agent: AgentId) => string | undefined;
-  readonly isClient: (agent: AgentId) => boolean;
   readonly takesTyped: (box: BoxId) => boolean;
 }
 

@@ -36,6 +36,7 @@ export async function watchSandbox(module: URL, memoryBytesMax: number): Promise
   /** The box's next request, if the worker is still answering a ping. */
   let next: string | undefined;
   let limitMs = 0;
+  let isOfMemory: true | undefined;
   let idleSince = performance.now();
 
   /** Each line starts with the milliseconds that its request may take. */
@@ -72,6 +73,7 @@ export async function watchSandbox(module: URL, memoryBytesMax: number): Promise
       if (limitMs > 0 && now > idleSince + pingEveryMs) post(ping);
     } else if (now > asked.until) over.resolve(`It did not return within ${limitMs} ms`);
     else if (Deno.memoryUsage().rss > memoryBytesMax) {
+      isOfMemory = true;
       over.resolve(`It took more than ${memoryBytesMax >> 20} MB`);
     }
   }
@@ -84,7 +86,7 @@ export async function watchSandbox(module: URL, memoryBytesMax: number): Promise
   const timer = setInterval(checkLimits, lookEveryMs);
   const why = await Promise.race([over.promise, passRequests()]);
   clearInterval(timer);
-  if (why !== undefined) say(JSON.stringify({ dead: why.slice(0, textLengthMax) }));
+  if (why !== undefined) say(JSON.stringify({ dead: why.slice(0, textLengthMax), isOfMemory }));
 }
 
 const say = (line: string): void => writeAll(Deno.stdout, `${line}\n`);

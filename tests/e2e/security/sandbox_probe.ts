@@ -63,11 +63,15 @@ export default defineAgent({
   devices: ["console", "file"],
   routes: ["friend"],
   record: z.object({ step: z.int() }),
-  durable: () => ({ count: 0 }),
-  apply: (durable) => void durable.count++,
+  durable: () => ({ count: 0, greets: false }),
+  apply(durable, { step }) {
+    if (step < 0) durable.greets = true;
+    else durable.count++;
+  },
   init: () => ({ since: 0 }),
   start(state, ctx, why) {
     ctx.output("console", { type: "print", text: `start ${why} ${state.durable.count}` });
+    if (state.durable.greets) ctx.send("friend", { type: "do", what: "make it throw" });
   },
   on: {
     attempt(_state, { what, targets }, ctx) {
@@ -103,6 +107,12 @@ export default defineAgent({
           throw new Error("asked to");
         case "throw by itself":
           return ctx.sendTo(ctx.self, { type: "do", what: "throw" });
+        case "greet at each start":
+          return ctx.append({ step: -1 });
+        case "make it throw":
+          return ctx.reply({ type: "do", what: "throw" });
+        case "set an alarm":
+          return ctx.setAlarm("later", ctx.wallNow + 3000);
         case "flood":
           for (let i = 0; i < 1_000_000; i++) {
             ctx.sendTo(ctx.from, { type: "outcome", text: "x".repeat(100) });

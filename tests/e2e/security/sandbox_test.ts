@@ -22,6 +22,7 @@ import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { faultsMax } from "../../../core/host/host.ts";
 import { agentId } from "../../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../../rigs/hosts.ts";
+import { type Clock, systemClock } from "../../../transport/clock.ts";
 import { MemoryNetwork } from "../../../transport/memory.ts";
 import { callerLimits } from "../../../core/host/scheduling/caller_queues.ts";
 import { eventually } from "../../eventually.ts";
@@ -70,7 +71,11 @@ class Grounds implements AsyncDisposable {
 
   static async open(
     sandbox: SandboxOptions = options(),
-    { store = new MemoryStore(), folder }: { store?: MemoryStore; folder?: string } = {},
+    { store = new MemoryStore(), folder, clock = systemClock }: {
+      store?: MemoryStore;
+      folder?: string;
+      clock?: Clock;
+    } = {},
   ): Promise<Grounds> {
     const type = await describeConfined(await bundleProbe(), [{}], sandbox);
     const definitions = new Map([["probe", type.definition], ["puppet", puppet()]]);
@@ -82,7 +87,7 @@ class Grounds implements AsyncDisposable {
     let grounds: Grounds | undefined;
     const log = (text: string) => void grounds?.logged.push(text);
     const box = await Box.start({
-      ...{ box: boxA, grid, definitions, journal: memoryJournal(store), debug: true },
+      ...{ box: boxA, grid, definitions, journal: memoryJournal(store), debug: true, clock },
       transport: new MemoryNetwork(),
       sandboxes: { types: new Map([["probe", type]]), ...sandbox },
       sources: new Map([["probe", type.source]]),
@@ -241,10 +246,56 @@ for (
     grounds.send("probe", { type: "do", what });
     await grounds.until("agent probe starts again");
     assertMatch(grounds.logged.find((each) => each.includes("starts again")) ?? "", words);
+    if (/took more than/.test(words.source)) {
+      await eventually("the failure", () => grounds.replies.length === 2);
+      assertMatch(String(grounds.replies[1]?.why), words);
+    }
     const reply = await grounds.ask({ type: "count", step: 2 });
     assertEquals([reply.count, reply.since], [2, 1]);
   });
 }
+
+test("only the message that fills a sandbox's memory fails, and it cannot stop the agent", async () => {
+  await using grounds = await Grounds.open(options({ heapMegabytes: 64 }));
+  const answered = (count: number) =>
+    eventually(`${count} answers`, () => grounds.replies.length >= count, 120_000);
+  // After a few short steps, the box puts several messages into one.
+  for (let step = 1; step <= 8; step++) grounds.send("probe", { type: "count", step });
+  await answered(8);
+  grounds.send("probe", { type: "count", step: 9 });
+  grounds.send("probe", { type: "do", what: "fill buffers", id: 0 });
+  grounds.send("probe", { type: "count", step: 10 });
+  await answered(11);
+  assertEquals(
+    grounds.replies.slice(8).map(({ type, count, asked }) => [type, count ?? asked]),
+    [["counted", 9], ["ovid.failed", 0], ["counted", 10]],
+  );
+  for (let id = 1; id <= faultsMax; id++) {
+    const { asked, why } = await grounds.ask({ type: "do", what: "fill buffers", id });
+    assertEquals(asked, id);
+    assertMatch(String(why), /took more than \d+ MB/);
+  }
+  assertEquals((await grounds.ask({ type: "count", step: 11 })).count, 11);
+});
+
+test("a sandboxed agent stops if each start brings about a message that it throws for", async () => {
+  // The box's clock stands still, so that all lives fall within the window of faults.
+  const clock = { ...systemClock, now: () => 0 };
+  await using grounds = await Grounds.open(options(), { clock });
+  grounds.send("probe", { type: "do", what: "greet at each start" });
+  grounds.send("probe", { type: "do", what: "throw" });
+  await grounds.until("agent probe was stopped");
+});
+
+test("a sandboxed agent's alarm fires after the machine was suspended", async () => {
+  // Only the wall clock runs, and no long timer fires, as if the machine slept all the time.
+  const startTimer = (ms: number, act: () => void) =>
+    systemClock.startTimer(ms > 1000 ? 3_600_000 : ms, act);
+  const clock = { ...systemClock, now: () => 0, startTimer };
+  await using grounds = await Grounds.open(options(), { clock });
+  grounds.send("probe", { type: "do", what: "set an alarm" });
+  await eventually("the alarm", () => grounds.printed.includes("later"), 30_000);
+});
 
 test("a sandboxed agent that never returns is ended, and does not block other agents meanwhile", async () => {
   await using grounds = await Grounds.open(options({ stepMs: 4000 }));
