@@ -3,6 +3,7 @@
 
 import { keyLengthMax } from "../../../core/contract/time_limit.ts";
 import { debuggerUrl } from "../../debugger.ts";
+import { outOfSpaceCodes } from "../../journal/files.ts";
 import { type ProcessControl, startThread } from "../thread.ts";
 
 /** A function that is watched. */
@@ -78,7 +79,7 @@ export class Watchdog {
     const noteDebugger = () => shared[at.hasDebugger] = Number(debuggerUrl() !== undefined);
     noteDebugger();
     Deno.unrefTimer(Number(setInterval(noteDebugger, 1000)));
-    const input = { ...this.#options, shared, at, state: this.#state };
+    const input = { ...this.#options, shared, at, outOfSpaceCodes, state: this.#state };
     return this.#thread = startThread(watch, input).worker;
   }
 
@@ -123,12 +124,14 @@ export class Watchdog {
 interface ThreadInput extends WatchdogOptions {
   readonly shared: Int32Array;
   readonly at: typeof at;
+  readonly outOfSpaceCodes: readonly string[];
   readonly state: object | undefined;
 }
 
 /** Runs in the second thread, and so uses nothing outside of itself. */
 function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInput): void {
-  const { shared, at, signalCodes, exitCode, restart, warningMs = Infinity } = input;
+  const { shared, at, outOfSpaceCodes, signalCodes, exitCode, restart, warningMs = Infinity } =
+    input;
   const tickMs = 100;
   const subjects: Subject[] = [];
   let { state } = input;
@@ -166,28 +169,46 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
     );
   }
 
-  /** The process keeps its id, and so needs no supervisor. */
-  function restartAfter({ report }: Subject, cause?: "memory"): void {
+  /**
+   * The process keeps its id, and so needs no supervisor. Returns only if that is not possible: "full"
+   * if no disk has room for the state.
+   */
+  function restartAfter({ report }: Subject, cause?: "memory"): "full" | undefined {
     if (restart === undefined) return;
     const { program: { self, changedAt, unpacked }, variables, reports, file } = restart;
     const end = at.key + read(at.keyLength);
     const key = end < at.key ? undefined : String.fromCharCode(...shared.subarray(at.key, end));
     const latest = { ...report, key, id: read(at.id) || undefined, cause };
+    if (state !== undefined) {
+      const path = saveState(file);
+      if (path === undefined) return "full";
+      Deno.env.set(variables.file, path);
+    }
     Deno.env.set(variables.reports, JSON.stringify([...reports, latest]));
-    if (state !== undefined) saveState(file, variables.file);
     const isUnchanged = attempt(() => Deno.statSync(self.command).ctime?.getTime()) === changedAt;
     const { command, args } = isUnchanged ? self : unpacked;
     replace([command, ...args]);
   }
 
-  /** If the disk is full, a temporary file may still fit. If none does, the process must end. */
-  function saveState(file: string, variable: string): void {
+  /** Writes the state to `file`, or else to a temporary file. Returns the path; undefined for a full disk. */
+  function saveState(file: string): string | undefined {
     const bytes = process.getBuiltinModule("node:v8").serialize(state);
     const write = (path: string) => {
-      Deno.writeFileSync(path, bytes, { mode: 0o600 });
-      return path;
+      try {
+        Deno.writeFileSync(path, bytes, { mode: 0o600 });
+        return path;
+      } catch (error) {
+        attempt(() => Deno.removeSync(path));
+        throw error;
+      }
     };
-    Deno.env.set(variable, attempt(() => write(file)) ?? write(Deno.makeTempFileSync()));
+    try {
+      return write(file);
+    } catch (error) {
+      const path = attempt(() => write(Deno.makeTempFileSync()));
+      if (path !== undefined || outOfSpaceCodes.includes(Object(error).code)) return path;
+      throw error;
+    }
   }
 
   function restartAfterFullHeap(): void {
@@ -203,6 +224,8 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
     since: processorMs(),
     ms: 0,
     sleptMs: 0,
+    /** The `ms` at which a restart that has found the disk full is tried again. */
+    retryMs: 0,
   });
   let call = newCall();
   setInterval(() => {
@@ -217,12 +240,21 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
     // With less than a quarter of a processor, a call gets more time in proportion.
     const spentMs = Math.min(call.ms, 4 * (processorMs() - call.since) + call.sleptMs);
     if (spentMs < subject.ms) return call.ms === warningMs ? say(subject, warningMs) : undefined;
-    try {
-      restartAfter(subject);
-    } finally {
+    if (call.ms < call.retryMs) return;
+    if (attempt(() => restartAfter(subject)) !== "full") {
       say(subject, subject.ms);
-      exit(exitCode);
+      return exit(exitCode);
     }
+    // A box does not start on a full disk either, so an exit would gain nothing.
+    if (call.retryMs === 0) {
+      console.error(
+        `ovid: ${subject.text} has not returned for ${
+          subject.ms / 1000
+        } s, and the disk is full: ` +
+          "the box restarts once there is room",
+      );
+    }
+    call.retryMs = call.ms + 1000;
   }, tickMs);
 
   if (signalCodes === undefined) return;
