@@ -2,9 +2,9 @@
 // Such work is due at a wall-clock time, but waits on a timer, which the jump does not move. A
 // driver looks for jumps when it is awake anyway, so an idle agent needs no frequent timer.
 
+import type { AgentId } from "../id.ts";
 import type { Timers } from "./timers.ts";
 import type { AgentInstance } from "./handlers/instance.ts";
-import { innerViewOf } from "./inner_view.ts";
 import { dueTimer, workTimer } from "./work/work.ts";
 
 /** A smaller change of the wall clock against the monotonic one is no jump. */
@@ -25,20 +25,29 @@ export class ClockJumps {
   }
 }
 
+/** What {@linkcode advanceWork} needs of a host. */
+interface Timed {
+  readonly agents: readonly AgentId[];
+  readonly timerTable: Timers;
+  instanceOf(agent: AgentId): AgentInstance | undefined;
+}
+
 /**
- * Brings the timers of an agent's pending work forward by a jump, and returns whether it has any.
- * Their handlers read the wall clock, so no alarm fires early.
+ * Brings the timers of all pending work forward by a jump, also in executors, and returns whether
+ * any has moved. Their handlers read the wall clock, so no alarm fires early.
  */
 export function advanceWork(
-  instance: AgentInstance,
-  timers: Timers,
+  host: Timed,
   jump: { readonly now: number; readonly ms: number },
 ): boolean {
-  const { id } = instance.entry;
-  const inner = innerViewOf(instance)?.host;
-  if (inner === undefined) return timers.advance(id, [dueTimer, workTimer], jump);
-  const [agent] = inner.agents;
-  const hosted = agent && inner.instanceOf(agent);
-  const isMoved = hosted !== undefined && advanceWork(hosted, inner.timerTable, jump);
-  return isMoved && timers.advance(id, instance.definition.system?.innerTimers ?? [], jump);
+  const moved = host.agents.filter((agent) => {
+    const instance = host.instanceOf(agent);
+    if (instance?.status !== "running") return false;
+    const { hosts, innerTimers = [] } = instance.definition.system ?? {};
+    // `defineSystemAgent` has checked the type of the host, which a definition erases.
+    const inner = hosts?.(instance.state).host as Timed | undefined;
+    if (inner === undefined) return host.timerTable.advance(agent, [dueTimer, workTimer], jump);
+    return advanceWork(inner, jump) && host.timerTable.advance(agent, innerTimers, jump);
+  });
+  return moved.length > 0;
 }

@@ -169,10 +169,8 @@ export class Host {
    * @internal
    */
   followClock(now: number): boolean {
-    const { options, timers } = this.#effects;
-    const ms = this.#clockJumps.take(options.wallNow?.() ?? now, now);
-    if (ms === 0) return false;
-    return this.#instances.filter((each) => advanceWork(each, timers, { now, ms })).length > 0;
+    const ms = this.#clockJumps.take(this.#effects.options.wallNow?.() ?? now, now);
+    return ms > 0 && advanceWork(this, { now, ms });
   }
 
   /**

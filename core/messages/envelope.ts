@@ -14,7 +14,7 @@ export interface Envelope {
   readonly to: AgentId;
   /** The body, with its type. */
   readonly message: AnyMessage;
-  /** The span that it follows from, as a `traceparent` of W3C Trace Context; only while somebody follows them, or see start_trace.ts. */
+  /** The span that it follows from, as a `traceparent` of W3C Trace Context; only while somebody follows them, or after a fault (start_trace.ts). */
   readonly trace?: string | undefined;
 }
 

@@ -206,7 +206,9 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
       return write(file);
     } catch (error) {
       const path = attempt(() => write(Deno.makeTempFileSync()));
-      if (path !== undefined || outOfSpaceCodes.includes(Object(error).code)) return path;
+      const isFull = error instanceof Error && "code" in error &&
+        outOfSpaceCodes.includes(String(error.code));
+      if (path !== undefined || isFull) return path;
       throw error;
     }
   }
