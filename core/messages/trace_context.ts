@@ -49,12 +49,14 @@ export class TraceContext {
 
   /** The trace to save with a message that is sent later. */
   get toSave(): string | undefined {
-    return this.spans !== undefined || isStartTrace(this.current) ? this.current : undefined;
+    const { current } = this;
+    return current && (this.spans !== undefined || isStartTrace(current) ? current : undefined);
   }
 
   /** Switches to a trace, or to none. Returns the previous one. */
   enter(trace: string | undefined): string | undefined {
     const previous = this.current;
+    if (trace === previous) return previous;
     if (this.spans !== undefined || isStartTrace(trace) || isStartTrace(previous)) {
       this.current = trace;
     }

@@ -499,19 +499,20 @@ function releaseSteps(step: ExecutorStep, term: number, steps: readonly Uncommit
 }
 
 /**
- * Sends the agent's messages through the proxies on their receivers' boxes. The messages for this
- * box that have no trace are batched into one.
+ * Sends the agent's messages through the proxies on their receivers' boxes. Unless they have
+ * traces, all messages for this box are batched into one.
  */
 function sendViaProxy(step: ExecutorStep, term: number, sends: readonly Outgoing[]): void {
   const { state, state: { lastClient }, ctx, grid } = step;
   const { tracing } = ctx.system;
   const ownBox = grid.agents.get(ctx.self)?.box;
   const own = ownBox && proxyOn(ownBox, ctx.attrs.name);
+  const isTraced = tracing.spans !== undefined ||
+    sends.some(({ trace }) => isStartTrace(trace));
   const local: Pick<Outgoing, "to" | "message">[] = [];
   for (const { to, message, trace } of sends) {
     const box = lastClient?.agent === to ? undefined : proxyBoxFor(step, to);
     const proxy = box === undefined ? state.proxies.get(to) ?? own : proxyOn(box, ctx.attrs.name);
-    const isTraced = tracing.spans !== undefined || isStartTrace(trace);
     if (proxy === own && !isTraced) local.push({ to, message });
     else if (proxy !== undefined) {
       const previous = tracing.enter(trace);
