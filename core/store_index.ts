@@ -7,6 +7,7 @@
 // string that sorts in the order of a list: the sort key of each field of that order, and then its
 // key. Only the sort key of a descending field is inverted, so ties always go by ascending key.
 
+import type { ExactSum } from "./data/exact_sum.ts";
 import { inverted } from "./data/sort_key.ts";
 import type { SearchTerm } from "./text/words.ts";
 
@@ -132,7 +133,7 @@ export interface Aggregation {
 /** @internal */
 export interface IndexTotals {
   count: number;
-  sum: number;
+  sum: ExactSum;
   /** The number of entities for each sort key. */
   readonly counts: Map<string, number>;
 }

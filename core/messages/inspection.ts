@@ -147,6 +147,8 @@ export interface Results {
     readonly counts: readonly (readonly [value: IndexValue, count: number])[];
     /** Set if the question has `sum`, unless the step has counted nothing. Null if it is too large for a number. */
     readonly sum?: number | null;
+    /** The sum before it was rounded: see `SumFields`. */
+    readonly exactSum?: string;
     readonly resume?: CountPlace;
     readonly isRestarted?: true;
   };

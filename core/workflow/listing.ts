@@ -3,6 +3,7 @@
 // outlast crashes. Only its result becomes an event of the run's history.
 
 import type { AnyMessage } from "../contract/agent.ts";
+import { exactSumFormat } from "../contract/stored_format.ts";
 import type { Json } from "../data/data.ts";
 import { validateValueBytes } from "../data/lengths.ts";
 import { assert, type StoredCause } from "../error.ts";
@@ -46,7 +47,9 @@ export function askForPart(ctx: RunContext, agent: string, listing: StepListing)
 export function takePart(step: RunStep, answer: AnyMessage, ctx: RunContext): Ended | undefined {
   const { name, work, listing } = step;
   assert(typeof work === "number" && listing !== undefined, "the step waits for a part");
-  const { type: _type, id: _id, ...part } = answer;
+  const { type: _type, id: _id, exactSum, ...rounded } = answer;
+  const keepsExactSum = exactSum !== undefined && ctx.format >= exactSumFormat;
+  const part = keepsExactSum ? { ...rounded, exactSum } : rounded;
   ctx.append(["listed", work, part as Json]);
   const { progress } = listing;
   assert(progress !== undefined, "the record has advanced the step");

@@ -2,10 +2,10 @@
 // the caller carries these places to the next step.
 
 import type { IndexValue } from "../../../core/contract/index_fields.ts";
+import { formatSum, readSum, type SumFields } from "../../../core/data/exact_sum.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import type { Counted } from "../../../core/host/inspect/counts.ts";
 import { type Inspections, partShards, type Results } from "../../../core/messages/inspection.ts";
-import { addSums } from "../../../core/messages/list_steps.ts";
 import { type Doubts, type PartQuestion, refuseMistakes, type ShardAnswer } from "./parts.ts";
 
 export interface CountMerge {
@@ -20,7 +20,7 @@ export interface CountMerge {
   count: number;
   readonly counts: Map<IndexValue, number>;
   /** Undefined unless the question has `sum`. */
-  sum: Results["ovid.count"]["sum"];
+  sum: Pick<Results["ovid.count"], keyof SumFields> | undefined;
   /** The length of the result, and how many parts it has. */
   length: number;
   added: number;
@@ -38,7 +38,7 @@ export function beginCount({ resume, sum }: Inspections["ovid.count"], shards: n
     doubts: Array(shards).fill(null),
     count: 0,
     counts: new Map(),
-    sum: sum === undefined ? undefined : 0,
+    sum: sum === undefined ? undefined : formatSum(0n),
     length: jsonLength(places),
     added: 0,
   };
@@ -64,7 +64,8 @@ export function addCountPart(
   shard: number,
   { found, verdicts }: ShardAnswer,
 ): void {
-  const { count, counts, sum, resume, problems } = found as Counted;
+  const part = found as Counted;
+  const { count, counts, resume, problems } = part;
   merge.doubts[shard] = { problems, verdicts };
   const fresh = counts.filter(([value]) => !merge.counts.has(value));
   const growth = jsonLength([fresh, resume?.from]);
@@ -72,7 +73,7 @@ export function addCountPart(
   merge.length += growth;
   merge.added++;
   merge.count += count;
-  if (merge.sum !== undefined) merge.sum = addSums(merge.sum, sum);
+  if (merge.sum !== undefined) merge.sum = formatSum(readSum(merge.sum) + readSum(part));
   for (const [value, more] of counts) {
     merge.counts.set(value, (merge.counts.get(value) ?? 0) + more);
   }
@@ -88,7 +89,7 @@ export function countResultOf(merge: CountMerge): Results["ovid.count"] {
   return {
     count,
     counts: [...counts],
-    ...sum !== undefined && { sum },
+    ...sum,
     ...isRestarted && { isRestarted },
     ...places.some((place) => place !== null) && { resume },
   };

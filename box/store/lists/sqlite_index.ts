@@ -2,6 +2,7 @@
 // each tally is checked as it is read, and so is each value against its tally if all of its rows are.
 // scrub.ts checks the rest.
 
+import { exactSumOf } from "../../../core/data/exact_sum.ts";
 import { storeError } from "../../../core/store.ts";
 import {
   type Aggregation,
@@ -196,21 +197,24 @@ export class SqliteIndex implements StoreIndex, ListSchema {
     const id = field === undefined ? 0 : this.fieldOf(field)?.id ?? 0;
     if (id > listLayout.columnsMax) return undefined;
     const sql = new ScanSql(this, scan, except);
-    const result = field === undefined
-      ? "null"
-      : by === undefined
-      ? `total(${sql.columnOf(field, "n")})`
-      : `group_concat(${sql.columnOf(field)}, '')`;
+    const totals = sum === undefined ? this.#counted(sql, by) : this.#summed(sql, sum);
+    if (except.length === 0) this.#confirmCount(scan, totals.count);
+    return totals;
+  }
+
+  #counted(sql: ScanSql, by: string | undefined): IndexTotals {
+    const result = by === undefined ? "null" : `group_concat(${sql.columnOf(by)}, '')`;
     const [count, found] =
-      this.#query(`select count(*), ${result} ${sql.clauses}`, ...sql.values)[0] ??
-        [];
-    if (except.length === 0) this.#confirmCount(scan, Number(count));
-    return {
-      count: Number(count),
-      // SQLite has null in place of NaN, which infinite parts of both signs give.
-      sum: sum === undefined ? 0 : Number(found ?? NaN),
-      counts: countSortKeys(typeof found === "string" ? found : ""),
-    };
+      this.#query(`select count(*), ${result} ${sql.clauses}`, ...sql.values)[0] ?? [];
+    const counts = countSortKeys(typeof found === "string" ? found : "");
+    return { count: Number(count), sum: 0n, counts };
+  }
+
+  /** SQLite's own sum is rounded, so it would depend on where a stretch ends. */
+  #summed(sql: ScanSql, field: string): IndexTotals {
+    const rows = this.#query(`select ${sql.columnOf(field, "n")} ${sql.clauses}`, ...sql.values);
+    const sum = exactSumOf(rows.map((row) => Number(row[0])));
+    return { count: rows.length, sum, counts: new Map() };
   }
 }
 

@@ -2,6 +2,7 @@
 // lacks. It sorts and tallies a field only once a call needs that, and has no lookup by words or by
 // a negation.
 
+import { exactOf } from "../../data/exact_sum.ts";
 import { assert } from "../../error.ts";
 import { keyAfter } from "../../store.ts";
 import {
@@ -148,7 +149,7 @@ export class MemoryIndex implements StoreIndex {
     except: readonly string[],
     below?: string,
   ): IndexTotals {
-    const totals: IndexTotals = { count: 0, sum: 0, counts: new Map() };
+    const totals: IndexTotals = { count: 0, sum: 0n, counts: new Map() };
     const skipped = new Set(except);
     for (const [place, rowKey, entry] of this.#matches(scan)) {
       if (skipped.has(rowKey) || (below !== undefined && place >= below)) continue;
@@ -202,7 +203,7 @@ export class MemoryIndex implements StoreIndex {
 /** Adds one entity to some totals. */
 export function addEntry(totals: IndexTotals, entry: IndexEntry, { by, sum }: Aggregation): void {
   totals.count++;
-  if (sum !== undefined) totals.sum += summandOf(entry.row.fields, sum) ?? 0;
+  if (sum !== undefined) totals.sum += exactOf(summandOf(entry.row.fields, sum) ?? 0);
   if (by === undefined) return;
   for (const sortKey of entry.sortKeys.get(by) ?? []) addTo(totals.counts, sortKey, 1);
 }

@@ -2,6 +2,7 @@
 // amount of work, and the caller adds up the results of the steps.
 
 import type { IndexValue } from "../../contract/index_fields.ts";
+import { formatSum, readSum } from "../../data/exact_sum.ts";
 import { jsonLength, lengths } from "../../data/lengths.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
 import type { Inspections, Relay, Results } from "../../messages/inspection.ts";
@@ -58,12 +59,11 @@ export function countEntities(
     const value = valueOfSortKey(sortKey);
     if (value !== undefined) counts.set(value, (counts.get(value) ?? 0) + count);
   }
-  const total = (before.sum === null ? NaN : before.sum ?? 0) + own.sum;
   return {
     ...before,
     count: before.count + own.count,
     counts: [...counts],
-    ...sum !== undefined && { sum: Number.isFinite(total) ? total : null },
+    ...sum !== undefined && formatSum(readSum(before) + own.sum),
     ...own.rest !== undefined && { resume: { shard, shards, from: own.rest } },
     ...problems.length === 0 && { reads: { ...reads, isOutOfBudget: own.rest !== undefined } },
   };

@@ -40,7 +40,7 @@ const usualLength = 16;
 export function totalsOf(query: CountQuery): StepTotals {
   const { index, conditions, terms, by, sum } = query;
   if (conditions.length + terms.length === 0 && (by ?? sum) === undefined) {
-    return { count: index.size, sum: 0, counts: new Map() };
+    return { count: index.size, sum: 0n, counts: new Map() };
   }
   if (!index.isComplete) return readTotals(query);
   const stale = index.staleEntries;
@@ -66,7 +66,7 @@ function talliedTotals(
 ): StepTotals | undefined {
   if (from !== "" || sum !== undefined || terms.length > 0) return undefined;
   const parts = [[stored, 1], [stale, -1], [index.present, 1]] as const;
-  const totals: IndexTotals = { count: 0, sum: 0, counts: new Map() };
+  const totals: IndexTotals = { count: 0, sum: 0n, counts: new Map() };
   if (by !== undefined) {
     if (conditions.length > 0) return undefined;
     for (const [part, sign] of parts) {
@@ -113,7 +113,7 @@ function sizeFor({ index, by }: CountQuery, stored: StoreIndex): number | undefi
   if (by === undefined) return index.scannedMax;
   const tallies = stored.tallies(by, allSortKeys, talliesMax.grouped);
   const counts = new Map(tallies);
-  const fits = lengthOf({ count: 0, sum: 0, counts }) <= lengths.page / 2;
+  const fits = lengthOf({ count: 0, sum: 0n, counts }) <= lengths.page / 2;
   if (tallies.length === talliesMax.grouped || !fits) return undefined;
   const length = tallies.reduce((sum, [sortKey, count]) => sum + sortKey.length * count, 0);
   const usual = usualLength * stored.count({ kind: "keys", from: "" }, Infinity);
@@ -124,7 +124,7 @@ function readTotals(query: CountQuery): StepTotals {
   const { index, by, sum, from, room } = query;
   const limit = readMax.entities;
   const { items, rest } = findItems(scanOf(query, limit), { from, limit });
-  const totals: IndexTotals = { count: 0, sum: 0, counts: new Map() };
+  const totals: IndexTotals = { count: 0, sum: 0n, counts: new Map() };
   if ((by ?? sum) === undefined) return { ...totals, count: items.length, rest };
   let values = 0;
   let length = 0;
