@@ -51,12 +51,16 @@ function satisfies(value: IndexValue, operators: ValueOperators, asText: boolean
 }
 
 /**
- * Whether a text has all words of an ASCII query, the last one as a prefix. Undefined unless the
- * text is ASCII too, since only then are its words plain to see.
+ * Whether a text has all words of a query of ASCII words, the last one as a prefix. Words around an
+ * apostrophe also count as one. Undefined unless the text is ASCII too, since only then are its
+ * words plain to see.
  */
 export function hasWords(text: string, search: string): boolean | undefined {
   if (/\P{ASCII}/u.test(text)) return undefined;
   const own = asciiWordsOf(text);
+  for (const parts of text.toLowerCase().split(/[^a-z0-9'`]/).map((each) => each.split(/['`]/))) {
+    own.push(parts.join(""), ...parts.map((part, at) => part + (parts[at + 1] ?? "")));
+  }
   return asciiWordsOf(search).every((word, at, { length }) =>
     own.some((each) => at === length - 1 ? each.startsWith(word) : each === word)
   );

@@ -168,9 +168,12 @@ export class ScanSql {
   }
 
   #hasTerms(terms: readonly SearchTerm[]): string {
-    const hasAll = terms.map((term) => `instr(w.value, ${this.bind(patternOf(term))})`);
-    return `(select ${
-      hasAll.join(" and ")
-    } from indexed w where w.key = '${wordsPrefix}' || v.key)`;
+    const hasAll = (terms: readonly SearchTerm[]): string =>
+      terms.map((term) =>
+        "word" in term
+          ? `instr(w.value, ${this.bind(patternOf(term))})`
+          : `(${term.anyOf.map(hasAll).join(" or ") || "false"})`
+      ).join(" and ");
+    return `(select ${hasAll(terms)} from indexed w where w.key = '${wordsPrefix}' || v.key)`;
   }
 }

@@ -1,5 +1,5 @@
-// Turns the terms of a search into a query of FTS5. A token has only letters and digits, and is
-// quoted, so no text of a user can be read as syntax.
+// Turns the terms of a search into a query of FTS5. A token has no ASCII but letters and digits,
+// and is quoted, so no text of a user can be read as syntax.
 //
 // For a prefix, FTS5 first merges the whole lists of all its tokens, which takes milliseconds for
 // one common word. So the tallies expand a prefix, and FTS5 can skip through those lists.
@@ -35,6 +35,14 @@ export function tokenQueryOf(query: RunQuery, terms: readonly SearchTerm[]): Tok
   const operands: NonNullable<Operand>[] = [];
   const unchecked: SearchTerm[] = [];
   for (const term of terms) {
+    if ("anyOf" in term) {
+      const alternatives = term.anyOf.map((each) => tokenQueryOf(query, each))
+        .filter(({ expression }) => expression !== null);
+      const operand = unionOf(alternatives);
+      if (operand !== undefined) operands.push(operand);
+      if (alternatives.some((each) => each.unchecked.length > 0)) unchecked.push(term);
+      continue;
+    }
     const { word, match } = term;
     const { length } = [...word];
     const tokens = tokensOf(match === "part" ? ` ~${word} ` : ` ${word} `, listLayout.tokenLength);
@@ -49,6 +57,12 @@ export function tokenQueryOf(query: RunQuery, terms: readonly SearchTerm[]): Tok
   const counts = operands.map(([, count]) => count);
   const expression = operands.map(([expression]) => expression).join(" AND ") || undefined;
   return { expression: counts.includes(0) ? null : expression, unchecked, counts };
+}
+
+function unionOf(alternatives: readonly TokenQuery[]): Operand {
+  if (alternatives.some(({ expression }) => expression === undefined)) return undefined;
+  const count = alternatives.reduce((sum, { counts }) => sum + Math.min(...counts), 0);
+  return [`(${alternatives.map(({ expression }) => `(${expression})`).join(" OR ")})`, count];
 }
 
 function tokenOperandOf(query: RunQuery, token: string): Operand {

@@ -9,7 +9,7 @@ import {
   placeOf,
   type SortOrder,
 } from "../../store_index.ts";
-import { patternOf } from "../../text/words.ts";
+import { hasTerms } from "../../text/words.ts";
 import type { FieldsRow } from "./index_rows.ts";
 
 export interface IndexEntry {
@@ -57,7 +57,7 @@ export function passes(entry: IndexEntry, { conditions, terms }: IndexFilter): b
   for (const condition of conditions) {
     if (hasValue(entry, condition) === (condition.isNegated ?? false)) return false;
   }
-  return terms.every((term) => entry.words.includes(patternOf(term)));
+  return hasTerms(entry.words, terms);
 }
 
 function hasValue(entry: IndexEntry, { field, sortKeys, intervals = [] }: IndexedValues): boolean {

@@ -20,20 +20,34 @@ import {
   type SortOrder,
   splitPlace,
 } from "../../store_index.ts";
-import { termsOf } from "../../text/words.ts";
+import { eitherOf, type SearchTerm, termsOf, wordCountOf } from "../../text/words.ts";
+import { format8TermsOf } from "./legacy/format8_words.ts";
 import { InspectionRefusal } from "./refusal.ts";
 
-/** @throws {Refusal} if its search has too many words. */
-export function filterOf({ where = {}, search = "", asText = false }: Filter): IndexFilter {
-  const terms = search === "" ? [] : termsOf(search);
-  if (terms.length > queryLimits.searchWords) {
-    const why = `search: it has ${terms.length} words, expected at most ${queryLimits.searchWords}`;
-    throw new InspectionRefusal({ why, field: "search" });
-  }
+/**
+ * @param hasOldWords Whether some entities may still have the words of an earlier release.
+ * @throws {Refusal} if its search has too many words.
+ */
+export function filterOf(
+  { where = {}, search = "", asText = false }: Filter,
+  hasOldWords = false,
+): IndexFilter {
+  const terms = search === "" ? [] : searchTermsOf(search, hasOldWords);
   const conditions = Object.entries(where).flatMap(([field, wanted]) =>
     wanted === undefined ? [] : conditionsOf(field, operatorsOf(wanted), asText)
   );
   return { conditions, terms };
+}
+
+function searchTermsOf(search: string, hasOldWords: boolean): readonly SearchTerm[] {
+  const terms = termsOf(search);
+  const count = wordCountOf(terms);
+  if (count > queryLimits.searchWords) {
+    const why = `search: it has ${count} words, expected at most ${queryLimits.searchWords}`;
+    throw new InspectionRefusal({ why, field: "search" });
+  }
+  const old = hasOldWords ? format8TermsOf(search) : [];
+  return old.length === 0 || old.length > queryLimits.searchWords ? terms : eitherOf([terms, old]);
 }
 
 /** The fields on which it depends whether an entity passes a filter. */

@@ -27,7 +27,7 @@ export function countEntities(
   const isRestarted = resume !== undefined && resume.shards !== shards;
   const start = isRestarted ? undefined : resume;
   const index = new IndexReader(step);
-  const filter = filterOf(question);
+  const filter = filterOf(question, index.hasOldWords);
   const order = orderOfCount(filter);
   const counted = by ?? sum;
   const requireFields = () => {

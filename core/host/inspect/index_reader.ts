@@ -89,6 +89,11 @@ export class IndexReader {
     return this.readStored(({ isComplete }) => isComplete);
   }
 
+  /** See `EntityIndex.hasOldWords`. */
+  get hasOldWords(): boolean {
+    return this.#base.index.hasOldWords;
+  }
+
   /** The recent entities, as they are now. */
   get present(): MemoryIndex {
     return this.#recent.present;

@@ -56,7 +56,7 @@ export function listEntities(
   const showsWork = question.type === "ovid.entities";
   const failing = showsWork && question.failing === true;
   const index = new IndexReader(step);
-  const filter = filterOf(question);
+  const filter = filterOf(question, index.hasOldWords);
   const order = orderOf(question.orderBy);
   const query = { ...filter, index, order };
   const fields = [...fieldsIn(filter), ...order.map(({ field }) => field)];

@@ -460,3 +460,13 @@ Deno.test("a list of a store that is being migrated lacks an entity that has onl
   store.readIndex = (read) => read(new MemoryIndex(false));
   assertEquals(keysOf(listAll(agent, { orderBy: { at: "asc" } })), ["b"]);
 });
+
+Deno.test("keys sort as the manual says, before and after a flush", () => {
+  const keys = ["A", "Z", "\n", "\\", "😀", "a", "a b", "a\t", "a😀", "aa", "é", "\ufffd"];
+  const agent = new Accounts(accountOf({ index: () => ({ at: 1 }), sortable: ["at"] }));
+  for (const key of keys.toSorted()) agent.act(key, "note:x");
+  for (const options of [{}, { orderBy: { at: "desc" } }, {}, { orderBy: { at: "desc" } }]) {
+    assertEquals(keysOf(listAll(agent, { ...options, limit: 2 })), keys);
+    if (options.orderBy) agent.checkpoint();
+  }
+});

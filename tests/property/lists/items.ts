@@ -72,9 +72,9 @@ const searches = [
 
 export const hasSearch = (code: Code): boolean => "search" in searches[code.search];
 
-/** The terms by which a search must find a state. */
-export const termsOf = (code: Code, state): Phrase["terms"] =>
-  searches[code.search].phrasesOf(state).flatMap((phrase) => phrase?.terms ?? []);
+/** The phrases by which a search must find a state. */
+export const phrasesOf = (code: Code, state): Phrase[] =>
+  searches[code.search].phrasesOf(state).filter((phrase) => phrase);
 
 /** From this version on, the kind "old" is called "new". */
 const renamingVersion = 3;
@@ -175,7 +175,7 @@ export function drawLongKey(random: Random): string {
     "z".repeat(pick(random, [0, 50]));
 }
 
-/** Mostly small numbers, so that a sum's tolerance is small too. */
+/** Mostly small numbers, whose fractions a few large ones would round away. */
 function drawAmount(random: Random) {
   if (random() < 0.003) return pick(random, [1e20, -1e20, 2 ** 53, 2 ** 63]);
   return pick(random, [randomInteger(random, -5, 1000), 7, 0.1, -2.5, 1e-7, random(), "7", true]);

@@ -17,7 +17,6 @@ import {
   headOf,
   matches,
   projected,
-  sumOf,
 } from "../../../sim/checks/plain_list.ts";
 import {
   type Code,
@@ -34,11 +33,11 @@ import {
   indexOf,
   itemsOf,
   moreFields,
+  phrasesOf,
   several,
-  termsOf,
 } from "./items.ts";
 import type { Place, Placement } from "./placements.ts";
-import { drawSearch, hasTerms, longPhrase, type Phrase } from "./texts.ts";
+import { drawSearch, finds, longPhrase, type Phrase } from "./texts.ts";
 
 export interface TrialOptions {
   readonly place: Place;
@@ -70,8 +69,8 @@ export class Trial {
   readonly #indexes = new Map<object, object>();
   /** What any deploy has touched. A replica that leads later may still be building it. */
   readonly #touched = new Set<string>();
-  /** The terms of each query that was drawn. */
-  readonly #searches = new Map<string, Phrase["terms"]>();
+  /** Each query that was drawn, by its text. */
+  readonly #searches = new Map<string, Phrase>();
   #code: Code;
   #serial = 0;
 
@@ -123,7 +122,7 @@ export class Trial {
   checkOutlier(): void {
     const key = "outlier";
     const search = "omega";
-    this.#searches.set(search, [{ word: search }]);
+    this.#searches.set(search, { text: search, terms: [{ word: search }] });
     const outlier = { serial: 0, kind: "new", amount: 1e20, title: longPhrase(search) };
     for (const state of [outlier, { serial: 0, kind: "old", amount: 0.1 }, null]) {
       this.#put([{ key, state }]);
@@ -172,7 +171,9 @@ export class Trial {
       offset,
     );
     if (expected.length > 0) {
-      if (this.#searches.get(query.search)?.length > 0) this.reached.add("a search that finds");
+      if (this.#searches.get(query.search)?.terms.length > 0) {
+        this.reached.add("a search that finds");
+      }
       if (Object.keys(query.orderBy ?? {}).length > 1) this.reached.add("several orders");
     }
     const [found, exempt] = [[], new Set<string>()];
@@ -210,12 +211,13 @@ export class Trial {
     }
     const matching = this.#matching(query);
     if (query.sum !== undefined) {
-      const { sum, tolerance } = sumOf(matching.map(({ index }) => index), query.sum);
-      // Whether such a sum overflows depends on the order of its additions.
-      if (tolerance === Infinity) return;
-      assertEquals(progress.problem, undefined);
-      const isRight = Math.abs(progress.sum - sum) <= tolerance;
-      return assert(isRight, `the sum is ${progress.sum}, expected ${sum}`);
+      const summands = matching.map(({ index }) =>
+        [index[query.sum]].flat().filter((each) => typeof each === "number")
+          .reduce((sum, each) => sum + each, 0)
+      );
+      const sum = Math.sumPrecise(summands) + 0;
+      if (!Number.isFinite(sum)) return assert(progress.problem?.includes("too large"));
+      return assertEquals([progress.sum, progress.problem], [sum, undefined]);
     }
     if (query.by === undefined) return assertEquals(progress.count, matching.length);
     const values = matching.flatMap(({ index }) =>
@@ -385,10 +387,11 @@ export class Trial {
     const [random, code] = [this.#random, this.#code];
     const filter = drawFilter(random, code, this.#all());
     if (random() >= (hasSearch(code) ? 0.4 : 0.05)) return filter;
-    const own = termsOf(code, pick(random, [...this.#states.values()]) ?? {});
+    const own = phrasesOf(code, pick(random, [...this.#states.values()]) ?? {})
+      .flatMap(({ terms }) => terms);
     const { text, terms } = drawSearch(random, own);
     if (terms.length === 0 && !hasSearch(code)) return filter;
-    this.#searches.set(text, terms);
+    this.#searches.set(text, { text, terms });
     return { ...random() < 0.6 && filter, search: text };
   }
 
@@ -398,7 +401,7 @@ export class Trial {
 
   #isFound(key: string, filter): boolean {
     return matches(this.#indexOf(key), filter) && (filter.search === undefined ||
-      hasTerms(termsOf(this.#code, this.#states.get(key)), this.#searches.get(filter.search)));
+      finds(this.#searches.get(filter.search), phrasesOf(this.#code, this.#states.get(key))));
   }
 
   #indexOf(key: string) {
