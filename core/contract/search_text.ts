@@ -14,7 +14,7 @@ export type SearchText = string | readonly (string | null | undefined)[];
 export const searchField = "(search)";
 
 /** The most characters of one entity's text. */
-const lengthMax = 8_000_000;
+export const searchLengthMax = 8_000_000;
 
 /** What `search` needs of a definition. */
 interface SearchedAgent {
@@ -65,8 +65,8 @@ function validateText(text: unknown): string | undefined {
 }
 
 function validateLength(length: number): string | undefined {
-  if (length <= lengthMax) return undefined;
-  return `it has ${length} characters, expected at most ${lengthMax}. Return only a part of the text`;
+  if (length <= searchLengthMax) return undefined;
+  return `it has ${length} characters, expected at most ${searchLengthMax}. Return only a part of the text`;
 }
 
 function kindOf(value: unknown): string {

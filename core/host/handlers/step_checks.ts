@@ -1,8 +1,12 @@
 // The checks that run after a handler has returned. Each throws if the step must be rolled back.
 
 import { indexFieldsOf } from "../../contract/index_fields.ts";
-import { checkSearch } from "../../contract/search_text.ts";
+import { checkSearch, type SearchText } from "../../contract/search_text.ts";
+import { firstStringOf } from "../../data/json.ts";
 import { checkingBudget, servingBudget } from "../../data/storable.ts";
+import { isStoreError } from "../../store.ts";
+import { isLongText, WordLimit } from "../index/word_limit.ts";
+import { isLedgerRecord } from "../records/ledger.ts";
 import { dataOf, refusePromise, type Step } from "../step.ts";
 import { checkAnswerable } from "../work/abandoned.ts";
 import { failOrphans } from "../work/deletion.ts";
@@ -27,7 +31,12 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
       (each) => indexFieldsOf(definition, each, scope.key),
     );
     if (definition.search) {
-      guard.read("search", durable, (each) => checkSearch(definition, each, scope.key));
+      const text = guard.read(
+        "search",
+        durable,
+        (each) => checkSearch(definition, each, scope.key),
+      );
+      if (isLongText(text)) requireWordLimit(step, effects, text);
     }
     if (scope.claims) requireUnique(step, scope.claims, fields);
     if (scope.key !== undefined) instance.listWrites?.noteFields(scope.key, fields);
@@ -42,6 +51,23 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
   }
   if (!instance.hasApplied || !step.checks) return;
   instance.requireStorable(checkingBudget, new Map([[scope?.key, durable]]));
+}
+
+function requireWordLimit(step: CheckedStep, effects: EffectRecorder, text: SearchText): void {
+  const { instance, scope: { key = "", entity } = {} } = step;
+  const before = (): SearchText => {
+    const own = effects.recordsSinceMark
+      .filter((record) => !isLedgerRecord(record) && firstStringOf(record) === key);
+    try {
+      const durable = dataOf(step).entities.peekBefore(key, own.length);
+      return durable === undefined ? "" : checkSearch(instance.definition, durable, key);
+    } catch (error) {
+      if (isStoreError(error)) throw error;
+      // The step repairs an entity that had no usable text.
+      return "";
+    }
+  };
+  (instance.wordLimit ??= new WordLimit()).require(text, entity?.durable, before);
 }
 
 /** Checks the whole step, and marks its scope as verified so that the checks run only once. */

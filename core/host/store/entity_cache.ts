@@ -250,6 +250,12 @@ export class EntityCache {
     return loadEntity(this.#code, key, this.#rowOf(rowKey), [...records, ...later]);
   }
 
+  /** Builds a new object with an entity's state before its last `count` records. */
+  peekBefore(key: string, count: number): unknown {
+    const { rowKey, records = [] } = this.#use(key);
+    return loadEntity(this.#code, key, this.#rowOf(rowKey), records.slice(0, -count));
+  }
+
   /** The version of the code that has written the row of an entity. */
   versionOf(key: string): number {
     return this.#use(key).version;

@@ -90,6 +90,12 @@ export class OverlayEntities {
       : changed.state ?? this.#load(key, changed);
   }
 
+  /** Like {@linkcode EntityCache.peekBefore}, for records that are not committed. */
+  peekBefore(key: string, count: number): unknown {
+    const { records = [] } = this.#changed.get(key) ?? {};
+    return this.#load(key, { state: undefined, exists: true, records: records.slice(0, -count) });
+  }
+
   /**
    * The index row for an entity on which `index` fails. The committed state suffices, because a
    * step that changes an entity must leave it indexable.
