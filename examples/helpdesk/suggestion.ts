@@ -42,7 +42,7 @@ export default defineWorkflow({
 
 function* findSimilar(flow: FlowOf<{ calls: typeof calls }>, tenant: string, ticket: string) {
   const { found } = yield* flow.ask("tickets", { type: "get", tenant, ticket });
-  // A search takes up to 32 words, and one without words would find every ticket.
+  // A search takes up to 32 words, and a blank one would find every ticket.
   const search = found?.mails[0]?.subject?.slice(0, 30) ?? "";
   if (!/[\p{L}\p{N}]/u.test(search)) return undefined;
   const { entities } = yield* flow.list("tickets", {
