@@ -44,11 +44,16 @@ export function withSecret(
     return new OpeningConnection(connection, over);
   };
   return {
-    dial: async (address, signal) =>
-      opened(
-        await transport.dial(address, signal),
-        (opening, prove) => askBox(opening, listenersAt(address, forwarding), prove),
-      ),
+    async dial(address, signal): Promise<Connection> {
+      const connection = await transport.dial(address, signal);
+      try {
+        const addresses = listenersAt(address, forwarding);
+        return opened(connection, (opening, prove) => askBox(opening, addresses, prove));
+      } catch (error) {
+        connection.close();
+        throw error;
+      }
+    },
     async listen(address): Promise<Listener> {
       const listener = await transport.listen(address);
       return wrapAccepted(

@@ -115,7 +115,8 @@ export function withGridSecret(
   secret();
   return {
     listen: (address) => transport.listen(address),
-    dial: (address, signal) => withSecret(transport, secret(), forwarding).dial(address, signal),
+    // The secret is read once a box has answered, since that box may have drawn it during the dial.
+    dial: withSecret(transport, secret, forwarding).dial,
   };
 }
 
