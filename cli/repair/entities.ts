@@ -54,7 +54,7 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
     "--where CONDITION": "Take only those whose index meets this condition; repeat it for more",
     "--search TEXT": "Take only those whose text has all these words; the last one is a prefix",
     "--failing":
-      "List only those whose state does not fit the code, or whose work fails or has given up lately",
+      "List only those whose state does not fit the code, or whose work fails; a handled failure counts only in a failed run",
     "--order-by FIELD":
       "Sort by a sortable field, or in reverse with FIELD:desc; repeat it to break ties; default: by key",
     "--fields FIELD,...": "Show only these fields of the index; default: all",

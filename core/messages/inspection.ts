@@ -270,7 +270,7 @@ export type EntitySummary = ItemAnswer & {
   readonly key: string;
   /** Missing if the agent has no `index`. */
   readonly index?: IndexedFields;
-  /** The first of its work that has an error. With `forConsole`, not a failure that a handler has taken. */
+  /** Work of it that has an error. A failure that a handler has taken counts only in a run that has failed. */
   readonly failing?: WorkView;
   /** With `forConsole`: the name of the first of its work that is held. */
   readonly held?: string;

@@ -71,7 +71,7 @@ export function listEntities(
     ...question.fields?.map((field) => index.validateField("fields", field)) ?? [],
   ].filter((problem) => problem !== undefined);
   const hasIndex = step.instance.definition.index !== undefined;
-  const workOf = showsWork ? firstFailingOf(step, question) : undefined;
+  const workOf = showsWork ? firstFailingOf(step) : undefined;
   const heldOf = showsWork && question.forConsole ? heldNameOf(step) : undefined;
   const summaryOf = (rowKey: string): EntitySummary => {
     const key = textOfRowKey(rowKey);
@@ -161,7 +161,7 @@ function findFailing(query: IndexQuery, question: Question, step: Step): Found<s
   const limits = limitsOf(question);
   const planned = scanOf(query, limits.limit);
   const isFiltered = fieldsIn(query).length + query.order.length > 0;
-  const workOf = firstFailingOf(step, question);
+  const workOf = firstFailingOf(step);
   const itemAt = (place: string) => {
     const rowKey = isFiltered ? planned.itemAt(place) : place;
     if (rowKey === undefined) return undefined;

@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { fc } from "../../../tests/rigs/fast_check.ts";
+import { z } from "zod";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
@@ -420,6 +421,31 @@ for (const limits of [null, {}]) {
     );
   });
 }
+
+Deno.test("the command and the console list the same failing entities", () => {
+  const agent = new Accounts(accountOf({
+    activities: {
+      call: { input: z.string(), output: z.null() },
+      other: { input: z.string(), output: z.null() },
+    },
+    onResult: { call() {} },
+  }));
+  function fail(key, act, isFinal) {
+    agent.act(key, "note:x", act);
+    const [{ id, run }] = agent.started().filter((each) => each.key === key).slice(-1);
+    agent.end({ type: "failed", id, run, error: "down", isFinal });
+  }
+  for (const key of ["handled", "retrying", "unhandled"]) fail(key, "call:x", true);
+  fail("retrying", "call:y", false);
+  fail("unhandled", "other:x", true);
+  for (let count = 0; count < 300; count++) fail("many", "call:x", true);
+  fail("many", "call:y", false);
+  for (const forConsole of [false, true]) {
+    const { items } = agent.inspect("entities", { failing: true, forConsole });
+    assertEquals(keysOf(items), ["many", "retrying", "unhandled"]);
+    assertEquals(items.slice(1).map(({ failing }) => failing.input), ["y", "x"]);
+  }
+});
 
 /** Encodes the rows of all changed entities, as a flush does before the store has them. */
 function encodeRows({ data: { entities } }) {

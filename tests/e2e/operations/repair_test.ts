@@ -107,13 +107,16 @@ async function placeAndList(client: Client): Promise<void> {
 }
 
 async function repairOne(shop: Shop, client: Client): Promise<void> {
+  const list = async (command: string) =>
+    JSON.parse(await shop.type(`ovid ${command} --limit 200 --json`));
   await eventually(
     "all charges have failed",
-    async () =>
-      JSON.parse(await shop.type("ovid entities g.json orders --failing --limit 200 --json"))
-        .entities.length === 123,
+    async () => (await list("work g.json orders")).work.length === 123,
     60_000,
   );
+  // The handler has taken the failure of "y".
+  const keys = (await list("entities g.json orders --failing")).entities.map(({ key }) => key);
+  assertEquals([keys.length, keys.includes("y")], [122, false]);
   const status = await shop.type("ovid status g.json");
   assertMatch(status, /\d+ failing, 1 given up.*only the oldest work of orders/s);
   const failing = await shop.follow(status, "to list all work that fails");

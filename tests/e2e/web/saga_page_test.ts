@@ -12,11 +12,23 @@ const runButtons = `${status} ~ p.buttons`;
 const openRun = (page: Page, key: string) =>
   page.goto(page.url().replace(/#.*|$/, `#view=entities&agent=checkout&key=${key}`));
 
+/** Checks that the page and the command list these runs as failing. */
+async function assertFailing(page: Page, shop: Shop, keys: string[]): Promise<void> {
+  const listed = await shop.fine("entities", shop.grid, "checkout", "--failing", "--json");
+  assertEquals(JSON.parse(listed).entities.map(({ key }) => key), keys);
+  await follow(page, "Entities");
+  await page.getByLabel("Only failing").check();
+  await see(page, 'main > [aria-busy="false"]', keys.length > 0 ? "sold out" : "No entity matches");
+  assertEquals(await page.locator(".entity").allTextContents(), keys);
+}
+
 async function redoAfterTwoUndos(page: Page, shop: Shop): Promise<void> {
   shop.setFaults({ issue: "refuses" });
   await shop.start("o1");
   await openRun(page, "o1");
   await see(page, status, /^failed/);
+  await assertFailing(page, shop, ["o1"]);
+  await openRun(page, "o1");
   shop.setFaults({});
   await press(page, "Repair run…");
   await press(page, "Repair it");
@@ -42,6 +54,7 @@ async function redoAfterTwoUndos(page: Page, shop: Shop): Promise<void> {
   await follow(page, "Entities");
   await see(page, "tbody", "o1");
   assertEquals(await page.getByText("sold out").count(), 0);
+  await assertFailing(page, shop, []);
 }
 
 async function eraseValues(page: Page): Promise<void> {
