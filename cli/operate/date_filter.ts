@@ -9,9 +9,9 @@ import type { EntitySummary, Page } from "../../core/messages/inspection.ts";
 import type { Filter, Operators, RangeBounds } from "../../core/messages/list_query.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { timeRange } from "../../core/text/index_time.ts";
+import { parseZonedMoment } from "../../core/text/moment.ts";
 import { quote } from "../../core/text/wording.ts";
 import { UsageError } from "../shell/command.ts";
-import { parseMoment } from "../shell/times.ts";
 
 type Where = NonNullable<Filter["where"]>;
 
@@ -101,10 +101,8 @@ function rangeOf(
  */
 function periodOf(field: string, text: string): readonly [start: number, end: number] {
   if (/^-?\d+$/.test(text)) return [Number(text), Number(text) + 1];
-  const moment = parseMoment(text);
-  if (moment !== undefined && (moment.hasZone || !text.includes(":"))) {
-    return [moment.at, moment.at + moment.precisionMs];
-  }
+  const moment = parseZonedMoment(text);
+  if (moment !== undefined) return [moment.at, moment.at + moment.precisionMs];
   const expected = "a day such as 2027-01-05, or a time with a zone, such as 2027-01-05T14:30Z";
   throw new UsageError(`Cannot compare ${quote(field)} with ${quote(text)}, expected ${expected}`);
 }

@@ -1,5 +1,6 @@
 // Parses flags whose values are durations or points in time.
 
+import { parseMoment } from "../../core/text/moment.ts";
 import { badValue, type ParsedArguments, UsageError } from "./command.ts";
 
 const unitMs: Readonly<Record<string, number>> = {
@@ -40,38 +41,6 @@ export function readKeepTime(
   const ms = parseDuration(text);
   if (Number.isSafeInteger(ms)) return ms;
   throw badValue(`--${flag}`, text, "a time with a unit, such as 30m, 12h or 7d");
-}
-
-const momentPattern =
-  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/;
-
-export interface ParsedTime {
-  /** Milliseconds since 1970. A text without a zone is read as UTC. */
-  readonly at: number;
-  /** The smallest unit that the text has, from a day to a millisecond. */
-  readonly precisionMs: number;
-  /** The date and time to the second, without the zone. */
-  readonly local: string;
-  readonly hasZone: boolean;
-}
-
-/** Reads a date as in RFC 3339, whose time and zone may be missing; undefined for other text. */
-export function parseMoment(text: string): ParsedTime | undefined {
-  const [, day, minute, second, fraction = "", zone] =
-    momentPattern.exec(text.trim().toUpperCase()) ?? [];
-  const local = `${day}T${minute ?? "00:00"}${second ?? ":00"}`;
-  const exact = `${local}.${fraction.padEnd(3, "0").slice(0, 3)}`;
-  const offset = zone?.replace("UTC", "Z").replace(
-    /^(.\d\d):?(\d\d)?$/,
-    (_, hours, minutes = "00") => `${hours}:${minutes}`,
-  );
-  const moment = new Date(exact + (offset ?? "Z"));
-  // Refuse impossible dates: JavaScript reads February 30 as a day in March.
-  if (Number.isNaN(moment.getTime()) || new Date(`${exact}Z`).toJSON() !== `${exact}Z`) {
-    return undefined;
-  }
-  const precisionMs = parseDuration(fraction ? "1ms" : second ? "1s" : minute ? "1m" : "1d");
-  return { at: moment.getTime(), precisionMs, local, hasZone: zone !== undefined };
 }
 
 /**

@@ -132,6 +132,60 @@ test("takes each kind of value as the state shows it, and clears fields", (agent
   assertEquals(agent.view().state, { seats: 180 });
 });
 
+Deno.test("a correction takes a date wherever the schema has a time, and nowhere else", () => {
+  const [text, ms] = ["2027-01-05T14:30:07Z", Date.UTC(2027, 0, 5, 14, 30, 7)];
+  const date = { $object: null, date: ms };
+  const earlier = { $object: null, date: 5 };
+  const tree = z.lazy(() => z.object({ at: z.date(), kids: z.array(tree) }));
+  // Each case has a schema, a stored value, and what the date becomes; undefined if it is refused.
+  const leaves = [
+    [z.date(), earlier, date],
+    [z.date().nullable(), null, date],
+    [z.coerce.date(), earlier, date],
+    [z.instanceof(Date).nullable(), null, date],
+    [z.int(), ms - 1000, ms],
+    [z.number(), 0, ms],
+    [z.number().nullable(), null, ms],
+    [z.number(), ms / 1000, undefined],
+    [z.boolean(), true, undefined],
+    [z.string(), "", text],
+    [z.iso.datetime(), "2020-01-01T00:00:00Z", text],
+    [z.union([z.literal(text), z.date()]).nullable(), null, text],
+    [z.union([z.string(), z.date()]), "", text],
+    [z.union([z.string(), z.date()]), earlier, date],
+    [z.unknown(), "", text],
+    [z.unknown(), earlier, date],
+  ] as const;
+  const places = [
+    [(type) => type, (value) => value],
+    [(type) => z.object({ in: type }), (value) => ({ in: value })],
+    [(type) => z.array(z.tuple([z.string(), type])), (value) => [[text, value]]],
+    [(type) => z.record(z.string(), type), (value) => ({ [text]: value })],
+    [(type) => z.map(z.string(), type), (value) => ({ $map: [[text, value]] })],
+    [(type) => z.map(type, z.string()), (value) => ({ $map: [[value, text]] })],
+    [(type) => z.set(type), (value) => ({ $set: [value] })],
+  ] as const;
+  const agentWith = (type) => {
+    const agent = new Shows(showOf({ durable: durable.extend({ it: type.optional() }) }));
+    agent.sell("a");
+    return agent;
+  };
+  for (const [row, [type, stored, expected]] of leaves.entries()) {
+    for (const [column, [wrapType, wrap]] of places.entries()) {
+      const agent = agentWith(wrapType(type));
+      agent.correct({ it: wrap(stored) });
+      if (expected === undefined) assert(agent.preview({ it: wrap(text) }).why);
+      else agent.correct({ it: wrap(text) });
+      assertEquals(agent.view().state.it, wrap(expected ?? stored), `${row}, ${column}`);
+    }
+  }
+  const agent = agentWith(tree);
+  for (const at of ["2027-01-05 14:30:07 UTC", "2027-01-05T16:30:07.000+02:00"]) {
+    const { after } = agent.preview({ it: { at, kids: [{ at, kids: [] }] } }).correction;
+    assertEquals(after.it, { at: date, kids: [{ at: date, kids: [] }] });
+  }
+});
+
 test("cannot take another entity's unique value", (agent) => {
   agent.sell("b");
   agent.correct({ name: "Aida" }, "b");
@@ -149,7 +203,9 @@ test("with a wrong field is refused, with the reason", (agent) => {
     [{ "ovid.origin": 1 }, /no field "ovid.origin"/],
     [{ seats: -1 }, /durable\.seats: Too small/],
     [{ seats: 13 }, /index fails.*unlucky/],
-    [{ at: "2026-01-01" }, /durable\.at.*Write a Date as/],
+    [{ at: "2026-01-01T10:00" }, /durable\.at.*Write a Date as "2027-01-05T14:30:00Z"/],
+    [{ at: "2026-02-30" }, /durable\.at.*Write a Date as/],
+    [{ seats: "2026-01-01" }, /durable\.seats.*Only a time in milliseconds can be a date/],
     [{ name: null }, /no value as \{"\$undefined":0\}/],
     [{ hall: { citty: "Rome" } }, /would drop durable\.hall\.citty/],
     [{ prices: { $map: [["a", { nett: 1 }]] } }, /would drop durable\.prices\.a\.nett/],
