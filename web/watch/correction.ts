@@ -5,7 +5,7 @@
 /// <reference lib="dom" />
 
 import { type ComponentChild, h } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
 import {
@@ -17,7 +17,8 @@ import { printableLines } from "../../core/text/escape.ts";
 import { button, onValue } from "../viewer/view.ts";
 import { ask, newIdempotencyKey } from "./ask.ts";
 import { Confirmation } from "./confirmation.ts";
-import { quiet, userText } from "./elements.ts";
+import { quiet, userText, withWholeDates } from "./elements.ts";
+import { markedLines } from "./marked_state.ts";
 import type { AgentProps } from "./work.ts";
 
 export function Correction(
@@ -107,7 +108,7 @@ function CorrectionDialog(
     h("p", null, button("Preview", look)),
     current?.preview
       ? statesOf(current.preview)
-      : state !== undefined && h("div", { class: "states" }, stateOf("Now", state)),
+      : state !== undefined && h("div", { class: "states" }, h(State, { label: "Now", state })),
     current?.problem !== undefined &&
       h("p", { role: "alert", class: "failed" }, userText(current.problem, 2000)),
   );
@@ -115,7 +116,12 @@ function CorrectionDialog(
 
 function statesOf({ before, after, fields, isPartial }: CorrectionPreview): ComponentChild {
   return [
-    h("div", { class: "states" }, stateOf("Before", before), stateOf("After", after)),
+    h(
+      "div",
+      { class: "states" },
+      h(State, { label: "Before", state: before, other: after, tag: "del" }),
+      h(State, { label: "After", state: after, other: before, tag: "ins" }),
+    ),
     isPartial && quiet(correctionTexts.partial),
     h(
       "p",
@@ -127,11 +133,28 @@ function statesOf({ before, after, fields, isPartial }: CorrectionPreview): Comp
   ];
 }
 
-function stateOf(label: string, state: Json): ComponentChild {
+interface StateProps {
+  readonly label: string;
+  readonly state: Json;
+  /** The state to compare it with, and the tag that marks a difference. */
+  readonly other?: Json;
+  readonly tag?: "del" | "ins";
+}
+
+function State({ label, state, other = state, tag = "ins" }: StateProps): ComponentChild {
+  const pre = useRef<HTMLElement>(null);
+  // In a long state, the first difference would be out of sight.
+  useLayoutEffect(() => {
+    const first = pre.current?.querySelector(tag);
+    if (first) pre.current?.scrollTo(0, first.offsetTop - pre.current.clientHeight / 3);
+  }, [state]);
+  const lines = markedLines(state, other).map(({ text, isChanged, note }) =>
+    h(isChanged ? tag : "span", { "data-note": note }, withWholeDates(printableLines(text)))
+  );
   return h(
     "section",
     { "aria-label": label },
     h("h3", null, label),
-    h("pre", { class: "state", tabindex: 0 }, printableLines(JSON.stringify(state, null, 2))),
+    h("pre", { ref: pre, class: "state", tabindex: 0 }, lines),
   );
 }

@@ -24,13 +24,20 @@ export function replacePlace(place: PageLocation): void {
   dispatchEvent(new Event("hashchange"));
 }
 
+/** A date, maybe with a time. */
+const datePattern = /(\d{4}-\d\d-\d\d(?:T[\d:.]{5,18}(?:Z|[+-]\d\d:\d\d)?)?)/;
+
+/** Keeps a line from breaking within the dates of a text. */
+export const withWholeDates = (text: string): ComponentChild =>
+  text.split(datePattern).map((part, at) => at % 2 === 0 ? part : h("time", null, part));
+
 /**
  * Shows a user's text on one line. Invisible characters are escaped, and right-to-left text cannot
  * reorder the words around it.
  */
 export function userText(text: string, lengthMax = 120): ComponentChild {
   const shown = text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
-  return h("bdi", null, printable(text.trim() === "" ? `"${shown}"` : shown));
+  return h("bdi", null, withWholeDates(printable(text.trim() === "" ? `"${shown}"` : shown)));
 }
 
 /** `foldedText` shows this many characters before it is unfolded. */
@@ -69,7 +76,7 @@ export function moment(at: number): ComponentChild {
   const date: string | null = new Date(at).toJSON();
   return [
     ms > 0 ? `in ${formatDuration(ms)}` : `${formatDuration(-ms)} ago`,
-    h("small", null, date?.replace("T", " ").replace(/\.\d+Z/, " UTC")),
+    h("small", null, h("time", null, date?.replace("T", " ").replace(/\.\d+Z/, " UTC"))),
   ];
 }
 
@@ -129,23 +136,33 @@ export function answered<Answer>(
 
 /**
  * Links to the next and the previous page. Cursors only lead forward, so it remembers earlier ones.
+ * It stays at the bottom of the window, and a new page is shown from its first row.
  */
 export function Pager(
   { place, next }: { readonly place: PageLocation; readonly next: string | undefined },
 ): ComponentChild {
   const earlier = useRef(new Map<string | undefined, string | undefined>()).current;
+  const pager = useRef<HTMLElement>(null);
   const { after } = place;
   if (after === undefined && next === undefined) return null;
-  const go = (after: string | undefined) => location.hash = formatPlace({ ...place, after });
+  function go(after: string | undefined): void {
+    location.hash = formatPlace({ ...place, after });
+    const list = pager.current?.parentElement;
+    if (list && list.getBoundingClientRect().top < 0) list.scrollIntoView();
+  }
+  function goOn(): void {
+    earlier.set(next, after);
+    go(next);
+  }
+  // A button with `disabled` would lose the focus on the last page.
+  const turn = (label: string, isOn: boolean, act: () => void) =>
+    button(label, () => isOn && act(), { "aria-disabled": !isOn });
   const back = after === undefined || earlier.has(after) ? "Previous page" : "First page";
   return h(
     "p",
-    { class: "buttons pager" },
-    button(back, () => go(earlier.get(after)), { disabled: after === undefined }),
-    button("Next page", () => {
-      earlier.set(next, after);
-      go(next);
-    }, { disabled: next === undefined || next === after }),
+    { ref: pager, class: "buttons pager" },
+    turn(back, after !== undefined, () => go(earlier.get(after))),
+    turn("Next page", next !== undefined && next !== after, goOn),
   );
 }
 

@@ -76,10 +76,12 @@ export function holdButtons(
 ): ComponentChild {
   const hold = holds?.find((each) => each.name === name);
   const release = (hold: ActivityHold) => releaseAction(agent, hold, isHeldByRestore === true);
+  // Each button replaces the other, maybe elsewhere on the page, and takes over its focus.
+  const subject = { "data-subject": `activity ${name}` };
   return act && [
     (hold === undefined || hold.shards !== undefined) &&
-    button("Hold activity…", () => act(holdAction(agent, name)), { key: "hold" }),
-    hold && button("Release activity…", () => act(release(hold)), { key: "release" }),
+    button("Hold activity…", () => act(holdAction(agent, name)), { key: "hold", ...subject }),
+    hold && button("Release activity…", () => act(release(hold)), { key: "release", ...subject }),
   ];
 }
 

@@ -67,7 +67,8 @@ export type ActionResult = {
 export interface Health {
   readonly boxes: readonly {
     readonly box: string;
-    readonly condition: "up" | "not ready" | "down";
+    /** A box is `waiting` if its disk is empty, and it may not begin or rejoin yet. */
+    readonly condition: "up" | "not ready" | "waiting" | "down";
     readonly version?: string;
     readonly upMs?: number;
     /** What is wrong with its disk, as an adjective. */

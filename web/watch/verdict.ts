@@ -24,6 +24,7 @@ export function findingsOf(
   const held = agents.reduce((sum, each) => sum + each.held, 0);
   const unreached = agents.filter((each) => each.unreached.length > 0);
   const down = boxes.filter(({ condition }) => condition === "down").length;
+  const empty = boxes.filter(({ condition }) => condition === "waiting").length;
   const ofKind = Map.groupBy(warnings, ({ kind }) => kind);
   const failing = ofKind.get("failing")?.reduce((sum, { amount = 0 }) => sum + amount, 0) ?? 0;
   const throws = throwing.map((agent) => `${agent} keeps throwing`);
@@ -38,6 +39,9 @@ export function findingsOf(
     found.push({ level: "failed", words: `The upgrade of ${agent} is failing`, place });
   }
   if (down > 0) add("failed", `${down} ${down === 1 ? "box" : "boxes"} down`);
+  if (empty > 0) {
+    add("failed", `${empty} ${empty === 1 ? "box waits" : "boxes wait"} with an empty disk`);
+  }
   if (unreached.length > 0) {
     const names = unreached.flatMap((each) =>
       each.unreached.length === 1 ? each.unreached : each.agent
@@ -46,7 +50,7 @@ export function findingsOf(
       "failed",
       `Cannot reach ${names.length > 2 ? count(names.length, "agent") : names.join(" and ")}`,
     );
-  } else if (down === 0 && unnamed > 0) add("failed", count(unnamed, "problem"));
+  } else if (down + empty === 0 && unnamed > 0) add("failed", count(unnamed, "problem"));
   for (const [kind, all] of ofKind) {
     const words = firstOf(all.map(({ summary }) => summary));
     if (kind === "stuck" || kind === "unhandled") {

@@ -11,6 +11,7 @@ import { type Polled, useAnswer } from "./ask.ts";
 import { answered, link, quiet, replacePlace } from "./elements.ts";
 import { Entities } from "./entities.ts";
 import { Entity } from "./entity.ts";
+import { keepFocus } from "./focus.ts";
 import { Messages } from "./messages.ts";
 import { failedRunsLink, overview } from "./overview.ts";
 import { type PageLocation, parsePlace } from "./place.ts";
@@ -35,19 +36,13 @@ function Page(): ComponentChild {
   const [place, setPlace] = useState(() => parsePlace(location.hash));
   const { act, revision, panel } = useActions(place);
   const health = useAnswer({ type: "health" }, revision);
-  const { view = "health", agent, key, after } = place;
+  const { view = "health", agent, key } = place;
   useLayoutEffect(
     () => addEventListener("hashchange", () => setPlace(parsePlace(location.hash))),
     [],
   );
   useLayoutEffect(() => health.answer && completeAddress(health.answer), [place, health.answer]);
-  useLayoutEffect(() => {
-    scrollTo(0, 0);
-    // If navigation has removed the focused link, move the keyboard focus to the new view.
-    if (document.activeElement === document.body) {
-      document.getElementById("view")?.focus({ preventScroll: true });
-    }
-  }, [view, agent, key, after]);
+  useLayoutEffect(() => void scrollTo(0, 0), [view, agent, key]);
   return [
     h(Header, { health, view }),
     view === "messages" ? h(Messages, { ...ovidWatch, act }) : h(
@@ -135,7 +130,10 @@ function Header(
   useLayoutEffect(() => {
     document.title = `${worst ? `${worst.words} - ` : ""}${grid} - ovid watch`;
   }, [worst?.words]);
-  const up = answer?.boxes.filter(({ condition }) => condition !== "down").length;
+  const up = answer?.boxes.filter(({ condition }) =>
+    condition === "up" || condition === "not ready"
+  ).length;
+  const isStopped = answer?.boxes.every(({ condition }) => condition === "down");
   return h(
     "header",
     { class: findings && (worst?.level ?? "fine") },
@@ -150,7 +148,7 @@ function Header(
         "span",
         null,
         `${up} of ${answer.boxes.length} boxes are up. `,
-        up === 0 && ["This starts them: ", h("code", null, `ovid box ${grid}`)],
+        isStopped && ["This starts them: ", h("code", null, `ovid box ${grid}`)],
         failedRunsLink(answer),
       ),
     ),
@@ -172,4 +170,5 @@ addEventListener("keydown", (event) => {
   search.focus();
 });
 
+keepFocus();
 render(h(Page, null), document.body);

@@ -1,6 +1,6 @@
 // What the tests of `ovid watch` do on its page.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import type { Page } from "playwright-core";
 import { eventually } from "../../eventually.ts";
 import type { Running } from "../shared/support.ts";
@@ -42,3 +42,16 @@ export async function assertFits(page: Page, view: string): Promise<void> {
   }
   assertEquals(await page.locator("img").count(), 0, view);
 }
+
+/** Checks that an element is within the window, and that nothing covers it. */
+export async function assertInSight(page: Page, where: string): Promise<void> {
+  const box = await page.locator(where).first().boundingBox();
+  assert(box !== null, `${where} is hidden`);
+  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+  const found = `document.elementFromPoint(${x}, ${y})?.closest(${JSON.stringify(where)})`;
+  assert(await page.evaluate(`Boolean(${found})`), `${where} is out of sight, at ${x}, ${y}`);
+}
+
+/** Waits until the keyboard focus is on this element. */
+export const seeFocus = (page: Page, where: string): Promise<void> =>
+  page.locator(where).and(page.locator(":focus")).waitFor();

@@ -1,4 +1,4 @@
-// A ticket shop on one box with two shards, and its console. An activity fails while a file says so.
+// A ticket shop with two shards, and its console. An activity fails while a file says so.
 
 import { AgentClient } from "ovid/client";
 import { RealBoxes } from "../shared/real_boxes.ts";
@@ -50,8 +50,8 @@ export class Shop extends RealBoxes {
     new AgentClient({ agent: "checkout", boxes: this.addresses, deadlineMs: 120_000 }),
   );
 
-  constructor() {
-    super({ boxes: 1 });
+  constructor(boxes = 1) {
+    super({ boxes });
     const shard = { by: "key", into: 2 };
     const checkout = { type: "./flow.js", activities: "./calls.js", boxes: this.addresses, shard };
     this.writeFile("grid.json", { checkout });

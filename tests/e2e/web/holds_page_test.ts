@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { eventually } from "../../eventually.ts";
 import { browserTest, withPage } from "../shared/browser.ts";
-import { assertFits, confirm, follow, press, see, seeButtons } from "./console_page.ts";
+import { assertFits, confirm, follow, press, see, seeButtons, seeFocus } from "./console_page.ts";
 import { Shop } from "./console_shop.ts";
 
 const rowOf = (key: string) => `.work tr:has(.entity bdi:text-is("${key}"))`;
@@ -27,6 +27,7 @@ browserTest("ovid watch: holds an activity, finds the waiting work, and releases
     // Any held row gives the list its button to release all.
     await press(page, "Hold", rowOf("o2"));
     await seeButtons(page, rowOf("o2"), ["Retry…", "Release…", "Cancel…", "Resolve…"]);
+    await seeFocus(page, `${rowOf("o2")} button:text("Release…")`);
     await see(page, groupButtons, "Release all…");
     await press(page, "Retry all…");
     await see(page, "dialog", "For 1 of them, this ends a hold.");
@@ -34,6 +35,7 @@ browserTest("ovid watch: holds an activity, finds the waiting work, and releases
 
     await press(page, "Hold activity…");
     await confirm(page, "also for new work");
+    await seeFocus(page, 'button:text("Release activity…")');
     shop.setFaults({});
     await shop.start("o4", "o5");
     await see(page, ".note", "Activity charge is held, with 4 pending.");
@@ -61,10 +63,12 @@ browserTest("ovid watch: holds an activity, finds the waiting work, and releases
 
     await press(page, "Release activity…");
     await confirm(page, "work with a hold of its own stays held");
+    await seeFocus(page, 'tr:has-text("charge") button:text("Hold activity…")');
     await eventually("o4 is charged", () => charges().join() === "charge o4");
     await press(page, "Release all…");
     await confirm(page, "Release charge of checkout (2 held items)?");
     await see(page, "main", "No work of checkout is held.");
+    await seeFocus(page, "main > div");
     await eventually("o5 is charged", () => charges().join() === "charge o4,charge o5");
     await follow(page, "Failing work");
     await press(page, "Retry all…");
@@ -77,6 +81,10 @@ browserTest("ovid watch: holds an activity, finds the waiting work, and releases
     await press(page, "Hold activity…", 'tr:has-text("unseat")');
     await confirm(page, "Hold activity unseat of checkout?");
     await see(page, ".note", "Activity unseat is held, with 0 pending.");
+    await seeFocus(page, 'button:text("Release activity…")');
+    await press(page, "Close");
+    await page.locator(".notice button").waitFor({ state: "detached" });
+    await seeFocus(page, 'button:text("Release activity…")');
   });
 });
 
@@ -98,6 +106,7 @@ browserTest("ovid watch: finds the work that a restore holds, and releases the g
     assertEquals(shop.effects(/o1/), []);
     await confirm(page, "Work that has finished since the backup runs again");
     await see(page, ".notice", "released the activities of checkout");
+    await seeFocus(page, "main > div");
     await eventually("o1 has its ticket", () => shop.effects(/^issue o1/).length === 1);
   });
 });
