@@ -2,7 +2,7 @@
 
 import { defineWorkflow, type FlowOf } from "ovid";
 import { z } from "zod";
-import tickets, { name, text } from "./ticket.ts";
+import tickets, { isReply, name, refusal, text } from "./ticket.ts";
 
 export const EXPIRE_MS = 24 * 3_600_000;
 
@@ -11,7 +11,7 @@ const calls = { tickets };
 export default defineWorkflow({
   type: "suggestion",
   input: z.object({ tenant: name, ticket: name, similar: name.optional() }),
-  output: z.enum(["none", "expired", "rejected", "sent"]),
+  output: z.enum(["none", "expired", "rejected", "sent", ...refusal.options]),
   progress: z.object({ text }),
   signals: { decide: z.object({ tenant: name, approve: z.boolean() }) },
   awaited: ["decide"],
@@ -26,7 +26,7 @@ export default defineWorkflow({
       return similar === undefined ? "none" : yield* flow.restart({ tenant, ticket, similar });
     }
     const { found } = yield* flow.ask("tickets", { type: "get", tenant, ticket: similar });
-    const text = found?.mails.findLast(({ from, text }) => from === undefined && text)?.text;
+    const text = found?.mails.findLast(isReply)?.text;
     if (text === undefined) return "none";
     flow.progress({ text });
     const decision = yield* flow.signal("decide", {
@@ -35,8 +35,9 @@ export default defineWorkflow({
     });
     if (decision === undefined) return "expired";
     if (!decision.approve) return "rejected";
-    const { refusal } = yield* flow.ask("tickets", { type: "reply", tenant, ticket, text });
-    return refusal === undefined ? "sent" : "none";
+    // Only the ticket knows whether a colleague has replied meanwhile, so the ticket checks that.
+    const reply = { type: "reply", tenant, ticket, text, repliesSeen: 0 } as const;
+    return (yield* flow.ask("tickets", reply)).refusal ?? "sent";
   },
 });
 

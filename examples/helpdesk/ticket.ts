@@ -5,12 +5,13 @@ import { z } from "zod";
 
 export const MAILS_MAX = 100;
 export const ESCALATE_MS = 4 * 3_600_000;
+const TEXT_MAX = 10_000;
 const URGENT = 3;
 
 export const name = z.string().min(1).max(256);
 export const status = z.enum(["open", "pending", "solved"]);
 export const tags = z.array(z.enum(["billing", "bug", "vip"])).max(3);
-export const text = z.string().min(1).max(10_000);
+export const text = z.string().min(1).max(TEXT_MAX);
 const priority = z.int().min(1).max(URGENT);
 
 export const incoming = z.object({
@@ -21,10 +22,20 @@ export const incoming = z.object({
   text,
 });
 export const changes = z.object({ status, priority, tags }).partial();
+export const reply = z.object({
+  text: z.string().max(TEXT_MAX).regex(
+    /[^\s\p{Default_Ignorable_Code_Point}]/u,
+    "A reply cannot be blank",
+  ),
+  /** How many replies its author has seen. It is refused if a colleague has sent another. */
+  repliesSeen: z.int().min(0).optional(),
+});
+export const refusal = z.enum(["unknown", "full", "answered"]);
 
 // A reply has no sender and no subject. An erased mail has no text either.
 const mail = incoming.partial({ from: true, subject: true, text: true });
 type Mail = z.infer<typeof mail>;
+export const isReply = ({ from, text }: Mail): boolean => from === undefined && text !== undefined;
 
 const durable = z.object({
   tenant: name.optional(),
@@ -51,12 +62,12 @@ export default defineAgent({
   keyedBy: "ticket",
   protocol: {
     receive: keyed.extend(incoming.shape),
-    reply: keyed.extend({ text }),
+    reply: keyed.extend(reply.shape),
     change: keyed.extend(changes.shape),
     forget: keyed.extend({ person: name }),
     get: keyed,
     // To another tenant, a ticket is unknown.
-    outcome: z.object({ refusal: z.enum(["unknown", "full"]).optional() }),
+    outcome: z.object({ refusal: refusal.optional() }),
     view: z.object({ found: durable.optional() }),
   },
   requests: { receive: "outcome", reply: "outcome", change: "outcome", forget: "outcome" },
@@ -97,8 +108,9 @@ export default defineAgent({
       ctx.update({ mails: insert(durable.mails, mail), status: "open", updatedAt: ctx.wallNow });
       return {};
     },
-    reply({ durable }, { tenant, text }, ctx) {
+    reply({ durable }, { tenant, text, repliesSeen = Infinity }, ctx) {
       if (durable.tenant !== tenant) return { refusal: "unknown" };
+      if (durable.mails.filter(isReply).length > repliesSeen) return { refusal: "answered" };
       if (durable.mails.length >= MAILS_MAX) return { refusal: "full" };
       const messageId = `${durable.mails.length}.${ctx.key}`;
       ctx.update({

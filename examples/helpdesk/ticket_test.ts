@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import type { AnyMessage } from "ovid";
 import { rig } from "ovid/sim";
 import ticket, { ESCALATE_MS, MAILS_MAX } from "./ticket.ts";
@@ -50,6 +50,19 @@ Deno.test("a ticket's priority rises while it waits for a reply, also after a cr
   send({ type: "reply", ...t1, text: "Open tray 2" });
   tickets.advance(10 * ESCALATE_MS);
   assertEquals([index()?.priority, index()?.replyMs], [2, ESCALATE_MS]);
+});
+
+Deno.test("a reply is refused if it is blank, or its author has not seen the last one", () => {
+  const { send } = setUp();
+  send(mail(1));
+  const reply = (text: string, repliesSeen: number) =>
+    send({ type: "reply", ...t1, text, repliesSeen });
+  assertThrows(() => reply(" \n\u200b", 0), TypeError, "cannot be blank");
+  assertEquals([0, 0, 1].map((seen) => reply("Hello", seen)?.refusal), [
+    undefined,
+    "answered",
+    undefined,
+  ]);
 });
 
 Deno.test("a full thread is found by its last word, and refuses more", () => {

@@ -55,6 +55,15 @@ Deno.test("only the first decision of the ticket's tenant counts", () => {
   assertEquals(tickets.count({ where: { status: "pending" }, search: "advice" }), 1);
 });
 
+Deno.test("an approved suggestion is not sent after a colleague's reply", () => {
+  const { tickets, forward, ask } = suggest();
+  ask("decide", { tenant: "acme", approve: true });
+  tickets.request("web", { type: "reply", tenant: "acme", ticket: "new", text: "I was first" });
+  forward("reply");
+  assertEquals(ask("status")?.output, "answered");
+  assertEquals(tickets.count({ where: { status: "pending" }, search: "advice" }), 0);
+});
+
 Deno.test("a suggestion expires", () => {
   const { runs, ask } = suggest();
   runs.advance(EXPIRE_MS);

@@ -11,7 +11,7 @@ import { z } from "zod";
 import type erasure from "../erasure.ts";
 import type suggestion from "../suggestion.ts";
 import type ticket from "../ticket.ts";
-import { changes, incoming, name, status, tags, text } from "../ticket.ts";
+import { changes, incoming, name, refusal, reply, status, tags } from "../ticket.ts";
 
 export interface Clients {
   readonly tickets: AgentClient<typeof ticket>;
@@ -24,6 +24,12 @@ const FILES = [
   ["/inbox.css", "inbox.css", "text/css"],
   ["/inbox.js", "inbox.js", "text/javascript"],
 ] as const;
+
+const REFUSALS = {
+  unknown: [404, "There is no such ticket"],
+  full: [409, "The thread is full; begin a new one"],
+  answered: [409, "A colleague has just replied, so this reply was not sent"],
+} as const;
 
 const inboxQuery = z.object({
   status: status.optional(),
@@ -85,7 +91,7 @@ function staffRoutes({ tickets, suggestions }: Clients): Hono {
   });
 
   routes.post("/tickets/:ticket/replies", async (c) => {
-    const body = await read(c, z.object({ text }));
+    const body = await read(c, reply);
     return respond(c, await tickets.ask({ type: "reply", ...body, ...targetOf(c) }, once(c)));
   });
 
@@ -93,8 +99,8 @@ function staffRoutes({ tickets, suggestions }: Clients): Hono {
     const { approve } = await read(c, z.object({ approve: z.boolean() }));
     const { tenant, ticket: key } = targetOf(c);
     await suggestions.ask({ type: "decide", key, tenant, approve }, once(c));
-    await suggestions.ask({ type: "result", key });
-    return c.json({});
+    const { output } = await suggestions.ask({ type: "result", key });
+    return respond(c, { refusal: refusal.safeParse(output).data });
   });
 
   return routes;
@@ -141,20 +147,27 @@ async function read<T>(c: Context, schema: z.ZodType<T>): Promise<T> {
   return schema.parse(await c.req.json().catch(() => undefined));
 }
 
-function respond(c: Context, { refusal }: { refusal?: "unknown" | "full" | undefined }): Response {
-  if (refusal === "unknown") return c.json({ error: "There is no such ticket" }, 404);
-  if (refusal === "full") return c.json({ error: "The thread is full; begin a new one" }, 409);
-  return c.json({});
+function respond(c: Context, outcome: { refusal?: keyof typeof REFUSALS | undefined }): Response {
+  if (outcome.refusal === undefined) return c.json({});
+  const [status, error] = REFUSALS[outcome.refusal];
+  return c.json({ error }, status);
 }
 
 function answerError(error: Error, c: Context): Response {
   if (error instanceof HTTPException) return c.json({ error: error.message }, error.status);
-  if (error instanceof z.ZodError) return c.json({ error: z.prettifyError(error) }, 400);
-  const code = error instanceof OperationError ? error.code : undefined;
-  if (code === "invalid") return c.json({ error: error.message }, 400);
+  if (error instanceof z.ZodError) {
+    const [issue] = error.issues;
+    return c.json({ error: issue?.message, field: issue?.path.join(".") }, 400);
+  }
+  const { code, field } = error instanceof OperationError ? error : {};
+  if (field === "search") return c.json({ error: "Search for fewer words", field }, 400);
+  if (code === "invalid") return c.json({ error: "The request is not valid", field }, 400);
   if (code === "keyReused") return c.json({ error: "The Idempotency-Key was used before" }, 422);
-  if (code === "unexpected") return c.json({ error: "No suggestion awaits a decision" }, 409);
+  if (code === "unexpected") return c.json({ error: "The suggestion is no longer open" }, 409);
   // The error of a handler may quote stored data, so only the log gets it.
   console.error(error);
-  return c.json({ error: "The call has failed; try again" }, code === undefined ? 500 : 503);
+  return c.json(
+    { error: "The help desk is unavailable; try again" },
+    code === undefined ? 500 : 503,
+  );
 }
