@@ -39,7 +39,7 @@ export const behindQueue = (name: string): string => `behind ${name}`;
 
 export const givenUpQueue = "given up";
 
-const generationQueue = "key generations";
+export const generationQueue = "key generations";
 
 /**
  * The name of the counter of failing work. Counters are stored with the queue sizes, and have no

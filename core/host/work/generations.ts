@@ -13,6 +13,7 @@ import { wideHashOf } from "../../data/wide_hash.ts";
 import { hashText } from "../../data/digest.ts";
 import { assert } from "../../error.ts";
 import { generationName } from "../records/ledger.ts";
+import { generationQueue } from "../rows/queues.ts";
 import type { Step } from "../step.ts";
 import { derivedIdentity, newIdentity } from "./identity.ts";
 import { findMarker, setMarker } from "./markers.ts";
@@ -25,7 +26,10 @@ function counterOf({ scope }: Step): string {
   return String((hashText(0, scope.key) >>> 0) % counterCount);
 }
 
-const generationOf = (step: Step): number => findMarker(step, generationName, counterOf(step)) ?? 0;
+function generationOf(step: Step): number {
+  if (!step.instance.data?.ledger.queues.has(generationQueue)) return 0;
+  return findMarker(step, generationName, counterOf(step)) ?? 0;
+}
 
 /** Implements `RunContext.startIdentity`. */
 export function startIdentity(step: Step, content: Json, prefersCause: boolean): StartIdentity {
@@ -37,7 +41,7 @@ export function startIdentity(step: Step, content: Json, prefersCause: boolean):
     return { identity: newIdentity(step, content) };
   }
   const generation = generationOf(step);
-  const identity = wideHashOf([gridId, self, scope?.key ?? null, generation, content]);
+  const identity = wideHashOf([`${gridId} ${self} ${generation} ${scope?.key}`, content]);
   return { identity, generation };
 }
 
