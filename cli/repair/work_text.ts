@@ -2,18 +2,21 @@
 
 import { nextCommand } from "../grid/next_command.ts";
 import type { ParsedArguments } from "../shell/command.ts";
+import { blankStamp } from "../../core/contract/stamp.ts";
 import { inColumns, quote } from "../../core/text/wording.ts";
 import {
   type ActivityHold,
   type ActivityLimit,
   type BlockedWork,
   describeLimit,
+  type WorkAction,
   type WorkView,
 } from "../../core/messages/inspection.ts";
 import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 import { pastable } from "../grid/next_command.ts";
 import { nameWork, shortError } from "../operate/pending.ts";
 import type { OperatorClient } from "./inspector.ts";
+import { stampedIdOf } from "./work_id.ts";
 
 const statusWords = {
   waiting: "waiting",
@@ -72,7 +75,7 @@ export function tableOfWork(all: readonly WorkView[]): string[] {
   return inColumns([
     ["ID", "WORK", hasKeys ? "KEY" : "", "STATUS", "FAILURES", "LAST ERROR"],
     ...all.map((work) => [
-      pastable(work.id),
+      pastable(stampedIdOf(work)),
       nameWork(work),
       work.key === undefined ? "" : pastable(work.key),
       statusWords[work.status],
@@ -84,10 +87,10 @@ export function tableOfWork(all: readonly WorkView[]): string[] {
 
 /** Describes one piece of work in full. */
 export function describeWork(work: WorkView): string[] {
-  const { id, status, since, nextAt, input, attempts, error, queue, waitsFor } = work;
+  const { status, since, nextAt, input, attempts, error, queue, waitsFor } = work;
   return inColumns([
     ["work", `${nameWork(work)}, ${statusWords[status]}`],
-    ["  id", pastable(id)],
+    ["  id", pastable(stampedIdOf(work))],
     ...input === undefined ? [] : [["  input", JSON.stringify(input)]],
     ["  since", timeOf(since)],
     ...queue === undefined ? [] : [["  queue", JSON.stringify(queue)]],
@@ -96,6 +99,23 @@ export function describeWork(work: WorkView): string[] {
     ...error === undefined ? [] : [["  failures", `${attempts}`], ["  last error", error]],
     ...work.thrownAt?.stack.split("\n").map((frame) => ["", `  ${frame}`]) ?? [],
   ]);
+}
+
+/** Says why an action with this stamp was refused, what the work is now, and how to act on that. */
+export function describeStale(
+  action: WorkAction,
+  work: WorkView,
+  stamp: string,
+  command: string,
+): string {
+  const why = stamp === blankStamp
+    ? "it has an outcome or has been retried, so its ID needs the stamp"
+    : "it has moved on since you looked at it";
+  return [
+    `Cannot ${action} the work: ${why}. Nothing has changed`,
+    ...describeWork(work),
+    `If you still mean it: ${command}`,
+  ].join("\n");
 }
 
 /** Says that a restore holds all activities, and how to end that. */

@@ -24,6 +24,8 @@ import { type AgentLocation, readMoves } from "../../core/messages/moves.ts";
 import { UsageError } from "../shell/command.ts";
 import type { GridAccess } from "../grid/access.ts";
 import { adviceIfClosed } from "./closed.ts";
+import { withStamp } from "./stamp.ts";
+import { childTypes } from "../../core/workflow/protocol.ts";
 
 const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };
 
@@ -60,6 +62,9 @@ export interface Reply {
   /** The agent's requests and queries, according to its box. */
   readonly served: Served;
 }
+
+/** Whether the agent is a workflow. Its box says so, since its code may not load here. */
+export const servesRuns = ({ requests }: Served): boolean => requests.includes(childTypes.start);
 
 type RepeatedQuestion = QuestionToSend & { readonly kind: "request" | "query" };
 
@@ -149,9 +154,9 @@ function senderFor(question: QuestionToSend, served: Served, answer: Answer): Se
     const why = `agent ${id} does not declare it in requests`;
     return void answer.reject(new UsageError(`Cannot use --key for ${type}: ${why}`));
   }
-  return kind === "plain"
-    ? sendOnce(question, answer)
-    : sendRepeatedly({ ...question, kind }, answer);
+  if (kind === "plain") return sendOnce(question, answer);
+  const message = servesRuns(served) ? withStamp(question.message) : question.message;
+  return sendRepeatedly({ ...question, message, kind }, answer);
 }
 
 /** Sends the message once, since the agent may not expect duplicates from a person. */

@@ -19,12 +19,12 @@ import type { ParsedArguments } from "../shell/command.ts";
  * Call it only for a workflow, since another agent's answer may have the same fields.
  */
 export function refusalOfRun(type: string, answer: AnyMessage): RepairRefusal | undefined {
+  const error = refusalOfRepair(type, answer);
+  if (error !== undefined) return { error, choices: choicesOf(answer) };
   if (type === "cancel" && answer.status === "unknown") {
     const advice = "If a start is on its way, cancel again once it is answered";
     return { error: `Cannot cancel the run: the key has no run. ${advice}`, choices: [] };
   }
-  const error = refusalOfRepair(type, answer);
-  return error === undefined ? undefined : { error, choices: choicesOf(answer) };
 }
 
 /** @param key The run's key. Without it, the commands have the `--where` of `call`. */

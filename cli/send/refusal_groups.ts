@@ -1,8 +1,9 @@
 // Groups the refusals of `workflow.repair` in `ovid send --where`, in bounded memory. Each refusal
 // has its own run's values, so refusals are alike if they offer the same choices.
 
-import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
+import type { RepairChoice, RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { plural } from "../../core/text/wording.ts";
+import { sharedStampOf } from "../../core/workflow/run_stamp.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { ParsedArguments } from "../shell/command.ts";
 import { describeRefusal } from "./refusal.ts";
@@ -22,7 +23,8 @@ export class RefusalGroups {
   readonly #withoutChoices = new Map<string, RefusalGroup>();
   #ungrouped = 0;
 
-  add(key: string, refusal: RepairRefusal): void {
+  add(key: string, { error, choices }: RepairRefusal): void {
+    const refusal = { error, choices: choices.map(forBatch) };
     const [groups, id] = refusal.choices.length > 0
       ? [this.#withChoices, JSON.stringify(refusal.choices)]
       : [this.#withoutChoices, refusal.error];
@@ -55,6 +57,12 @@ export class RefusalGroups {
     }
     return lines;
   }
+}
+
+/** A choice with only that part of its stamp which other runs in the same state share. */
+function forBatch({ stamp: own, ...choice }: RepairChoice): RepairChoice {
+  const stamp = own === undefined ? undefined : sharedStampOf(own);
+  return { ...choice, ...stamp !== undefined && { stamp } };
 }
 
 function headingOf({ count, keys }: RefusalGroup): string {

@@ -14,6 +14,8 @@ export type RepairChoice = {
   /** For the number or name of a kept step, which of the code's calls of that name it is. */
   readonly pair?: Readonly<Record<string, number>>;
   readonly clock?: RepairClock;
+  /** The state of the run for which the choice was made; see stamp.ts. */
+  readonly stamp?: string;
 };
 
 /** `error` has one line that begins with {@linkcode commandStart} for each of `choices`, in order. */

@@ -131,6 +131,8 @@ export interface Inspections {
     readonly value?: Json;
     /** Skips work that no longer fails or whose handler got its failure, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;
+    /** That of the work's view. The action is skipped if the work has moved on; see ../contract/stamp.ts. */
+    readonly stamp?: string;
     /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `release`. */
     readonly isAll?: boolean;
     /** Who takes the action. The box of a client replaces it by what the client has proved. */
@@ -176,6 +178,8 @@ export interface Results {
   "ovid.work": {
     readonly work?: WorkView;
     readonly isSkipped?: true;
+    /** Set with `isSkipped` if the work is not in the state that the stamp names. */
+    readonly isStale?: true;
     /**
      * With `isAll`: whether the activity was held before.
      * For `hold` and `release` of one item: whether it had a hold of its own.
@@ -325,6 +329,8 @@ export type EntityView = TimelineView & {
   readonly exists: boolean;
   /** Set if it is a stored run of a workflow. */
   readonly isRun?: true;
+  /** Names the state of a run, for a repair, a cancel or a deletion. */
+  readonly stamp?: string;
   /**
    * With `forConsole`: why no repair can reopen a run that has ended.
    *
@@ -388,6 +394,8 @@ export const isOnHold = ({ status, isActivityHeld, isHeldByRestore }: WorkView):
 /** An alarm, an activity, a durable question, or a request that nothing can answer. */
 export type WorkView = {
   readonly id: string;
+  /** Names the state of the work, for an action on it. A request has only one state, and no stamp. */
+  readonly stamp?: string;
   readonly kind: "alarm" | "activity" | "question" | "request";
   readonly name: string;
   /** The key of the work's entity. */
@@ -480,7 +488,7 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
   }
   const isOfEntity = type === "ovid.entity" || isCorrection;
   const needed = isOfEntity ? "key" : type === "ovid.work" ? "work" : undefined;
-  const names = ["key", "work", "prefix", "name", "by", "sum"];
+  const names = ["key", "work", "prefix", "name", "by", "sum", "stamp"];
   const wrong = [...names, ...type === "ovid.entity" ? ["value"] : []]
     .find((field) =>
       typeof message[field] !== "string" && (message[field] !== undefined || field === needed)

@@ -55,16 +55,18 @@ export const mayFail = ({ command, earlier, isRedone }: RequestedStep): boolean 
 
 /**
  * @param mode A preview stops once the code has caught up, unless it goes `toEnd`. If it is
- *   `failing`, the new and redone steps that the code asks for now fail.
+ *   `failing`, the new and redone steps that the code asks for now fail; or else only the step
+ *   with the given number.
  */
 export function preview(
   workflow: Workflow,
   run: Run,
   key: string,
   matching: Matching,
-  mode?: "failing" | "toEnd",
+  mode?: "failing" | "toEnd" | { readonly failing: number },
 ): ReplayPreview {
-  const fails = mode === "failing";
+  const failingStep = typeof mode === "object" ? mode.failing : undefined;
+  const fails = mode === "failing" || failingStep !== undefined;
   const execution = new Execution(workflow, run, key, { matching });
   let ending: Ending | undefined;
   let trouble: StuckError | undefined;
@@ -78,11 +80,9 @@ export function preview(
   const begins = execution.commands.map(([command]) => nameOfStep(command));
   const certain = [...matcher.requests.values()];
   const awaited = new Set(execution.isOver ? [] : execution.open.keys());
-  const failing = fails ? certain.filter(mayFail) : [];
+  const failing = mode === "failing" ? certain.filter(mayFail) : [];
   const play = () => {
-    for (const { number, command } of failing) {
-      execution.suppose(number, { ok: false, error: new StepFailedError(command.name, "") });
-    }
+    for (const { number, command } of failing) execution.suppose(number, madeUpFailure(command));
     let cancels = fails ? 0 : run.repair?.cancels.length ?? 0;
     for (
       let left = stepsMax + awaited.size + run.steps.length;
@@ -93,7 +93,10 @@ export function preview(
       if (hasCaughtUp && mode !== "toEnd") break;
       const [step, command] = nextToEnd(execution) ?? [];
       if (step !== undefined && command !== undefined) {
-        execution.suppose(step, madeUpEnd(workflow, command, matcher.requests.get(step)));
+        const end = step === failingStep
+          ? madeUpFailure(command)
+          : madeUpEnd(workflow, command, matcher.requests.get(step));
+        execution.suppose(step, end);
       } else if (cancels-- > 0) execution.supposeCancel();
       else break;
     }
@@ -131,6 +134,10 @@ function nextToEnd({ open, matcher }: Execution): [number, StepCommand] | undefi
   return live().find(([, command]) => !isWait(command)) ??
     live().find(([step, command]) => !mayNeverEnd(step, command));
 }
+
+const madeUpFailure = ({ name }: StepCommand): Outcome => (
+  { ok: false, error: new StepFailedError(name, "") }
+);
 
 /** A redone step gets its old result, with which the code has come to the later steps before. */
 function madeUpEnd(

@@ -36,6 +36,8 @@ export type Reason =
   | "noResult";
 
 export interface RepairPlan {
+  /** The run as it is after `records`. */
+  readonly run: Run;
   /** The records to append before the code runs. */
   readonly records: readonly RunRecord[];
   readonly matching: Matching;
@@ -107,7 +109,7 @@ export function planRepair(
     : { ...withDoubts(workflow, key, unmoved), paths };
 }
 
-type Draft = Omit<RepairPlan, "doubts"> & { readonly run: Run };
+type Draft = Omit<RepairPlan, "doubts">;
 
 /** Adds exceptions to the matching, and releases cancels, until a preview calls for no more. */
 function planMatching(workflow: Workflow, given: Run, key: string, records: RunRecord[]): Draft {
@@ -257,8 +259,8 @@ function nextRestarted(seen: ReplayPreview, isForced: boolean): SetAsideStep[] {
 const isUnsettled = (step: SetAsideStep): boolean =>
   isUnnamed(step) || (step.isLeftOut === true && matters(step));
 
-function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): RepairPlan {
-  const seen = plan.preview;
+function withDoubts(workflow: Workflow, key: string, plan: Draft): RepairPlan {
+  const { run, preview: seen } = plan;
   const doubts = new Map<number, Reason>();
   if (seen.trouble !== undefined) return { ...plan, doubts };
   for (const { id } of stalledOf(seen).filter(wasStarted)) doubts.set(id, "noResult");

@@ -17,9 +17,11 @@ import type { ReplayPreview } from "./preview.ts";
 import { repairType } from "./protocol.ts";
 import type { Reason, RepairPlan } from "./repair_plan.ts";
 import { isWait, nameOfStep, type Run, type RunStep, type SetAsideStep } from "./run.ts";
+import { stampOf } from "./run_stamp.ts";
 import { listedIds, listedSteps, type Verdicts } from "./set_aside.ts";
 import { divergenceWords, StuckError } from "./stuck.ts";
 import { valuesOf } from "./step_values.ts";
+import type { UndoneSteps } from "./undone_steps.ts";
 
 /** The fields of `workflow.repair`. */
 export type RepairFields = {
@@ -27,6 +29,7 @@ export type RepairFields = {
   readonly redo?: StepNames | undefined;
   readonly pair?: RepairChoice["pair"] | undefined;
   readonly clock?: RepairClock | undefined;
+  readonly stamp?: string | undefined;
 };
 
 /** Why a repair is refused, and the choices whose commands that text shows. */
@@ -312,6 +315,43 @@ export function describeFailure(refused: Refused): RefusedRepair {
   ]);
 }
 
+/** The refusal of a repair that leaves steps unnamed which an undo may have undone. */
+export function describeUndone(refused: Refused, undone: UndoneSteps): RefusedRepair {
+  const ids = listedIds(refused.run);
+  const stepsOf = (wanted: readonly number[]) => {
+    const all = new Set(wanted);
+    return ids.flatMap((id, at) => all.has(id) ? at : []);
+  };
+  const earlier = stepsOf(undone.earlier);
+  const undos = stepsOf(undone.undos);
+  const isOne = earlier.length === 1;
+  return refusalOf(refused, [
+    `name ${isOne ? "this step" : "each of these steps"} in "keep" or in "redo"`,
+    ...linesOf(refused, earlier.map((at) => [at, "a later step may have undone it"])),
+    "To tell, look at the steps that the code takes after a failure:",
+    ...linesOf(refused, undos.map((at) => [at])),
+    ...isOne
+      ? ["If it has been undone, to run it again:", choiceOf(refused, [], earlier)]
+      : ["Redo each step that has been undone, and keep the others."],
+    `If ${isOne ? "it has not" : "none has"} been undone, to let ${isOne ? "it" : "them"} stand:`,
+    choiceOf(refused, earlier, []),
+  ]);
+}
+
+/** The refusal of a repair that needs a stamp. It shows the latest steps, which that stamp names. */
+export function describeUnseen(refused: Refused, why: string): RefusedRepair {
+  const steps = [...listedSteps(refused.run).keys()];
+  const shown = steps.slice(-shownMax.steps);
+  const hidden = steps.length - shown.length;
+  return refusalOf(refused, [
+    `${why}, so the repair needs its "stamp". It is ${refused.run.status}, with these steps:`,
+    ...hidden === 0 ? [] : [`  ${hidden} earlier ones, which ovid entity shows`],
+    ...linesOf(refused, shown.map((at) => [at])),
+    "If your repair is still right:",
+    choiceOf(refused, [], []),
+  ]);
+}
+
 /** Joins the lines of a refusal, with a command for each choice among them. */
 function refusalOf(
   { ctx: { self, key } }: Refused,
@@ -340,6 +380,7 @@ function linesOf(
     const { end, detail } = listed[at] as RunStep;
     const facts = [
       end?.[0] ?? "under way",
+      ...isRedone(listed[at] as RunStep) ? ["redone"] : [],
       ...shownValue("input", values.get(`${at + 1}.input`)),
       ...shownValue("result", values.get(`${at + 1}.result`)),
       ...shownValue("error", end?.[0] === "failed" ? detail : undefined),
@@ -363,7 +404,7 @@ function shownValue(label: string, value: Json | undefined): string[] {
   ];
 }
 
-/** The refused choice, with further steps in `keep` and `redo`. */
+/** The refused choice, with further steps in `keep` and `redo`, for the run's present state. */
 function choiceOf(
   { run, named }: Refused,
   keep: readonly number[],
@@ -381,6 +422,7 @@ function choiceOf(
     ...Object.fromEntries(Object.entries(lists).filter(([, names]) => names.length > 0)),
     ...pair && Object.keys(pair).length > 0 && { pair },
     ...clock && { clock },
+    stamp: stampOf(run),
   };
 }
 

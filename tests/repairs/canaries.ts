@@ -52,6 +52,14 @@ const notedRefusals: Override = (_run, ctx) => ({
   },
 });
 
+const alwaysMovedOn: Override = (_run, ctx) => ({
+  answer(message, request) {
+    const isRefusal = String(message.error).startsWith("Cannot repair");
+    const error = "Cannot repair the run: it has moved on";
+    ctx.answer({ ...message, ...isRefusal && { error } }, request);
+  },
+});
+
 /** Goes on with the repair of an open run where Ovid would ask the operator. */
 const forcedRepairs: Override = (run, ctx) => ({
   answer(message, request) {
@@ -67,6 +75,7 @@ const forcedRepairs: Override = (run, ctx) => ({
 export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
   "an effect twice without being named": [
     { bug: "a repair ignores its doubts", habit: "namesNothing", override: forcedRepairs, seed: 1 },
+    { bug: "a stale dialog sends the present stamp", habit: "followsRun", seed: 9 },
   ],
   "a child reopened behind its parent": [
     {
@@ -123,6 +132,16 @@ export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
   "a refusal that changed the state": [{
     bug: "a refusal leaves a notice",
     override: notedRefusals,
+    seed: 1,
+  }],
+  "an action on a stale view": [{
+    bug: "a stale dialog sends the present stamp",
+    habit: "followsRun",
+    seed: 9,
+  }],
+  "a current view refused": [{
+    bug: "every refusal says that the run has moved on",
+    override: alwaysMovedOn,
     seed: 1,
   }],
 };

@@ -47,6 +47,8 @@ export interface Script {
   readonly upgrade: "withDeploy" | "withFix" | undefined;
   /** Whether the grid is now and then restored from a backup. */
   readonly hasRestores?: boolean;
+  /** Whether a second operator acts on stale views, and the first may name steps by hand. */
+  readonly hasColleague?: boolean;
 }
 
 export function drawScript(seed: number): Script {
@@ -61,7 +63,14 @@ export function drawScript(seed: number): Script {
     ? [first, drawIncident(dice, author, first.fix ?? first.program, ticks / 3)]
     : [first];
   const upgrade = dice.oneIn(4) ? dice.pick(["withDeploy", "withFix"]) : undefined;
-  return { program, incidents, upgrade, hasRestores: new Dice(seed, "restores").oneIn(4) };
+  const hasColleague = !new Dice(seed, "operators").oneIn(3);
+  return {
+    program,
+    incidents,
+    upgrade,
+    hasColleague,
+    hasRestores: new Dice(seed, "restores").oneIn(4),
+  };
 }
 
 /** Draws parts, each with an id of its own. */

@@ -45,7 +45,10 @@ function started(code: Code, format = newestFormat) {
   send("start", { input: null });
   return {
     agent,
-    repair: (named = {}) => String(send("workflow.repair", named)?.error ?? "accepted"),
+    repair: (named = {}) =>
+      String(
+        send("workflow.repair", { stamp: agent.entity("k").stamp, ...named })?.error ?? "accepted",
+      ),
     status: () => send("status")?.status,
     finish: (input: string) => agent.finish(attemptOf(input), "done"),
     fail: (input: string) => agent.fail(attemptOf(input), new NonRetryableError("a bug")),

@@ -12,6 +12,9 @@ export interface Evidence {
   readonly programs: readonly Program[];
   readonly redone: readonly string[];
   readonly refusalsThatChanged: readonly string[];
+  readonly falseRefusals: readonly string[];
+  /** The second operator's actions that a run has accepted although it had moved on. */
+  readonly staleActions: readonly string[];
   /** The keys of the failed children that a repair has reopened after their parent had the failure. */
   readonly reopenedChildren: readonly string[];
   readonly isCancelled: boolean;
@@ -113,6 +116,8 @@ const checks = {
     status === "done" || (status === "cancelled" && isCancelled) ? [] : [status],
   "a child reopened behind its parent": (seen) => seen.reopenedChildren,
   "a refusal that changed the state": (seen) => seen.refusalsThatChanged,
+  "an action on a stale view": (seen) => seen.staleActions,
+  "a current view refused": (seen) => seen.falseRefusals,
 } satisfies Record<string, (seen: Evidence) => readonly unknown[]>;
 
 export type Harm = keyof typeof checks;

@@ -1,17 +1,25 @@
 // The engineer on call. She knows the code and what went wrong, reads the timeline and the
 // refusals, and changes a run only by `workflow.repair` and by deploys. She names a step only if
-// it failed, if its result is wrong, or if a refusal asks for it: the rest is left to Ovid.
+// it failed, if its result is wrong, or if a refusal asks for it: the rest is left to Ovid. Each
+// repair has the stamp of the view for which she chose it.
 
 import { assertEquals } from "@std/assert";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { EntityView } from "../../core/messages/inspection.ts";
+import { type Colleague, courseOf } from "./colleague.ts";
 import { Dice } from "./dice.ts";
 import { roleOf, wrongSignature } from "./outside.ts";
 import { type Part, partsOf, type Program, sharedSignal } from "./program.ts";
 import type { Service } from "./service.ts";
 
 /** How a canary's operator departs from the manual. */
-export type Habit = "namesNothing" | "keepsAll" | "ignoresResults" | "cancelsByForce" | "staysAway";
+export type Habit =
+  | "namesNothing"
+  | "keepsAll"
+  | "ignoresResults"
+  | "cancelsByForce"
+  | "staysAway"
+  | "followsRun";
 
 /** A step of the timeline. A wait has no `id`. */
 interface Step {
@@ -27,12 +35,16 @@ export class Operator {
   /** The steps that accepted repairs were told to redo, each as its role and the id of its part. */
   readonly redone: string[] = [];
   readonly refusalsThatChanged: string[] = [];
+  /** The repairs that were refused as stale, although the run had not moved on. */
+  readonly falseRefusals: string[] = [];
+  colleague: Colleague | undefined;
   readonly reopenedChildren: string[] = [];
   /** What has happened at least once, so that a test can tell that the seeds reach it. */
   readonly marks = new Set<string>();
   /** The programs that a rollback goes back to, the next one last. */
   readonly fallbacks: Program[] = [];
   readonly #dice: Dice;
+  readonly #byHand: Dice;
   #hasJustRolledBack = false;
 
   constructor(
@@ -46,6 +58,7 @@ export class Operator {
     },
   ) {
     this.#dice = new Dice(options.seed, "operator");
+    this.#byHand = new Dice(options.seed, "by hand");
   }
 
   cancel(): void {
@@ -62,10 +75,11 @@ export class Operator {
     if (!isAsked && !isAfterDeploy) return;
     if (error !== "") this.options.tell(`the run is ${status}: ${error}`);
     if (habit === "namesNothing") return void this.service.send({ type: "workflow.repair" });
-    const steps = stepsOf(this.service.view());
+    const seen = this.service.view();
+    const steps = stepsOf(seen);
     const wrong = habit === "ignoresResults" ? [] : steps.filter(({ isWrong }) => isWrong);
     if (status === "failed") this.#tryChildren(steps);
-    if (isAsked || wrong.length > 0 || this.#dice.oneIn(2)) this.#repair(steps, wrong);
+    if (isAsked || wrong.length > 0 || this.#dice.oneIn(2)) this.#repair(seen, steps, wrong);
   }
 
   /** Tries to reopen each failed child by itself, which would go behind its parent's back. */
@@ -83,26 +97,33 @@ export class Operator {
   }
 
   /** Sends repairs, with more names after each refusal, until one is accepted. */
-  #repair(steps: readonly Step[], wrong: readonly Step[]): void {
-    const redo = new Set(wrong);
+  #repair(seen: EntityView, steps: readonly Step[], wrong: readonly Step[]): void {
+    const isByHand = this.colleague !== undefined && this.#byHand.oneIn(2);
+    const redo = new Set([...wrong, ...isByHand ? failureWithUndos(steps) : []]);
     const keep = new Set<Step>();
     const numbers = (named: Set<Step>) => [...named].map(({ number }) => number);
     const pairs = new Map<Step, number>();
     const countNamed = () => 3 * redo.size + keep.size + pairs.size;
     for (let named = -1; named < countNamed();) {
       named = countNamed();
-      const refusal = this.#send({
+      const message = {
         type: "workflow.repair",
         keep: numbers(keep),
         redo: numbers(redo),
         pair: Object.fromEntries([...pairs].map(([{ number }, call]) => [number, call])),
-      });
+      };
+      const refusal = this.#send(message, seen);
+      if (refusal === undefined && redo.size + keep.size > 0) {
+        this.colleague?.chooseToo(message, seen);
+      }
       if (refusal === undefined && pairs.size > 0) this.marks.add("pair");
       if (refusal === undefined) return this.#noteAccepted(keep, redo);
       const doubts = doubtsIn(refusal, steps);
       if (this.#shouldRollBack(doubts, steps)) return this.#rollBack();
       for (const [step, reason] of doubts) {
-        const again = this.#stepsToRedo(step, reason, steps);
+        const again = reason.includes("may have undone it")
+          ? this.#ifUndone(step, redo)
+          : this.#stepsToRedo(step, reason, steps);
         for (const each of again) {
           redo.add(each);
           keep.delete(each);
@@ -123,12 +144,19 @@ export class Operator {
     }
   }
 
+  /** The step, if its input shows that one of the undos to redo has been for it. */
+  #ifUndone(step: Step, redo: ReadonlySet<Step>): Step[] {
+    const isUndone = [...redo].some((each) => isUndo(each) && each.id === step.id);
+    this.marks.add(isUndone ? "an undone step is pointed out" : "a step before an undo is kept");
+    return isUndone && this.options.habit !== "keepsAll" ? [step] : [];
+  }
+
   /** The steps that must run again, given that a refusal lists this one. */
   #stepsToRedo(step: Step, reason: string, steps: readonly Step[]): Step[] {
     const { role, id, status } = step;
     if (status.startsWith("failed") || reason.includes("now needs its result")) return [step];
     if (this.options.habit === "keepsAll") return [];
-    if (role === "undo" || role === "free") return steps.filter((each) => each.id === id);
+    if (isUndo(step)) return steps.filter((each) => each.id === id);
     // A dropped step could stand for the one new call of its name. And a renamed activity is a new
     // step to Ovid, so she can only accept that it runs again.
     if (this.#isGone(step)) return [step];
@@ -184,8 +212,9 @@ export class Operator {
   }
 
   /** Returns the refusal, if there is one. */
-  #send(message: AnyMessage): string | undefined {
+  #send(choice: AnyMessage, seen: EntityView): string | undefined {
     const { service } = this;
+    const message = { ...choice, stamp: seen.stamp ?? "" };
     const before = service.view();
     const startedAt = service.now;
     const { status, error = "" } = service.send(message);
@@ -199,8 +228,20 @@ export class Operator {
     );
     if (isQuiet) this.marks.add("a refusal is compared");
     if (isQuiet && lookOf(before) !== lookOf(after)) this.refusalsThatChanged.push(refusal);
+    const isSame = courseOf(seen) === courseOf(after) && lookOf(seen) === lookOf(after);
+    if (isSame && refusal.includes("has moved on")) this.falseRefusals.push(refusal);
     return refusal;
   }
+}
+
+const isUndo = ({ role }: Step): boolean => role === "undo" || role === "free";
+
+/** What she names without being asked: a failed step and the undos after it, but not what they have undone. */
+function failureWithUndos(steps: readonly Step[]): Step[] {
+  const failed = steps.findIndex(({ status }) => status.startsWith("failed"));
+  return steps.filter((step, at) =>
+    failed >= 0 && (at === failed || (at > failed && isUndo(step)))
+  );
 }
 
 const isUnpaired = (reason: string): boolean => reason.includes("which of the code's calls");

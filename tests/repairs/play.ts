@@ -1,6 +1,7 @@
 // Plays one seed: a run, the deploys that go wrong under it, and its repairs. Then judges it.
 
 import { newestFormat } from "../../core/contract/stored_format.ts";
+import { Colleague } from "./colleague.ts";
 import { Dice } from "./dice.ts";
 import { drawScript, type Incident, type Script } from "./draw.ts";
 import { type Harm, judge } from "./judge.ts";
@@ -64,11 +65,16 @@ class Play {
     const startedAt = this.#service.now;
     const deploy = (program: Program) => this.#deploy("a rollback", program);
     this.#operator = new Operator(this.#service, parts, { seed, habit, tell, deploy });
+    if (!script.hasColleague) return;
+    const { marks } = this.#operator;
+    const followsRun = habit === "followsRun";
+    this.#operator.colleague = new Colleague(this.#service, { seed, followsRun, marks, tell });
   }
 
   toEnd(): Verdict {
     const service = this.#service;
-    const { marks, redone, refusalsThatChanged, reopenedChildren } = this.#operator;
+    const { marks, redone, refusalsThatChanged, falseRefusals, reopenedChildren, colleague } =
+      this.#operator;
     this.#tell(`start in format ${service.format}: ${JSON.stringify(service.program)}`);
     service.send({ type: "start", input: 0 });
     service.settle();
@@ -92,6 +98,8 @@ class Play {
       programs: this.#programs,
       redone,
       refusalsThatChanged,
+      falseRefusals,
+      staleActions: colleague?.staleActions ?? [],
       reopenedChildren,
       isCancelled: this.#isCancelled,
       beyondRepair: this.#beyondRepair,
@@ -143,6 +151,7 @@ class Play {
   #wait(ticks: number): void {
     for (let tick = 1; tick <= ticks; tick++) {
       this.#service.tick();
+      this.#operator.colleague?.tick();
       if (tick % rounds.ticks === 0) this.#operator.attend(false);
     }
   }

@@ -132,7 +132,7 @@ export function orderOf(deployed: () => Program) {
     type: "order",
     output: z.null(),
     routes: ["till"],
-    fromClients: ["start", "status", "cancel", "workflow.repair", ...signals],
+    fromClients: ["start", "status", "cancel", "workflow.repair", "workflow.delete", ...signals],
     *run(flow, phase) {
       const program = deployed();
       yield* performAll(flow, program[phase] ?? []);

@@ -22,12 +22,22 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
     "a crash during a repair",
     "a restore to before an effect",
     "a refusal is compared",
+    "a stale second workflow.repair",
+    "a stale typed workflow.repair",
+    "a stale workflow.repair",
+    "a stale cancel",
+    "a stale workflow.delete",
+    "an undone step is pointed out",
+    "a step before an undo is kept",
   ];
   assertEquals(wanted.filter((mark) => !marks.has(mark)), []);
 });
 
+/** A second operator would lead the seeds below away from what they were recorded for. */
+const alone = { edit: (script) => ({ ...script, hasColleague: false }) };
+
 Deno.test("workflow.repair does no harm if it redoes a step that got a wrong result", () => {
-  const { harms, marks } = play(543);
+  const { harms, marks } = play(543, alone);
   assertEquals([[...harms], marks.has("redo post")], [[], true]);
 });
 
@@ -46,7 +56,7 @@ const found = {
 };
 
 for (const [claim, seed] of Object.entries(found)) {
-  Deno.test(claim, () => assertEquals([...play(seed).harms], []));
+  Deno.test(claim, () => assertEquals([...play(seed, alone).harms], []));
 }
 
 Deno.test("workflow.repair does no harm if a failover interrupts it", () => {

@@ -1,5 +1,5 @@
 // Carries out an operator's action on work. The work is listed first, so the action changes only
-// the items that the operator has confirmed, and none that fails later.
+// the items that the operator has confirmed, in the state that was listed, and none that fails later.
 
 import { count } from "../../core/text/wording.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -40,7 +40,11 @@ export async function actionOnAll(intent: ActionIntent): Promise<ConsoleAction> 
 }
 
 function actionOn(intent: ActionIntent, what: string, all: readonly WorkView[]): ConsoleAction {
-  const items = all.map(({ id, key }): WorkItem => ({ work: id, ...key !== undefined && { key } }));
+  const items = all.map(({ id, key, stamp }): WorkItem => ({
+    work: id,
+    ...key !== undefined && { key },
+    ...stamp !== undefined && { stamp },
+  }));
   return {
     title: `${verbOf(intent)} ${what}`,
     confirmation: confirmationOf(intent, all),
@@ -55,7 +59,7 @@ async function carryOut(
   value: Json | undefined,
   say: (words: string) => void,
 ): Promise<ActionResult> {
-  let total: ActionResult = { done: 0, gone: 0 };
+  let total: ActionResult = { done: 0, gone: 0, stale: 0 };
   for (let at = 0; at < items.length && total.problem === undefined; at += batchSize) {
     if (list !== undefined) say(`${at} so far; keep this page open`);
     const batch = {
@@ -66,23 +70,34 @@ async function carryOut(
       ...value !== undefined && { value },
     };
     const outcome = await ask({ type: "work", ...batch })
-      .catch((error) => ({ done: 0, gone: 0, problem: messageOf(error) }));
-    total = { ...outcome, done: total.done + outcome.done, gone: total.gone + outcome.gone };
+      .catch((error) => ({ done: 0, gone: 0, stale: 0, problem: messageOf(error) }));
+    total = {
+      ...outcome,
+      done: total.done + outcome.done,
+      gone: total.gone + outcome.gone,
+      stale: total.stale + outcome.stale,
+    };
   }
   return total;
 }
 
 function outcomeOf(
   { action, list }: ActionIntent,
-  { done, gone, problem }: ActionResult,
+  { done, gone, stale, problem }: ActionResult,
 ): ActionOutcome {
   if (done === 0 && problem !== undefined) throw new Error(problem);
+  if (list === undefined && stale > 0) {
+    throw new Error(
+      "The work has moved on since you looked at it. Look at it again. Nothing has changed.",
+    );
+  }
   const [one, many] = action === "release"
     ? ["it has no hold of its own", "had no hold to end"]
     : ["it had already ended", "had ended or had a result"];
   if (list === undefined) return { words: done > 0 ? "accepted" : one };
   const words = `${done} accepted` +
     (gone > 0 ? `, ${gone} skipped, since they ${many}` : "") +
+    (stale > 0 ? `, ${stale} refused, since they had moved on` : "") +
     (problem === undefined ? "" : `, then it stopped: ${problem}`);
-  return { words, isPartial: problem !== undefined };
+  return { words, isPartial: problem !== undefined || stale > 0 };
 }

@@ -27,8 +27,8 @@ export type BoxControl = {
 /** How many items of work one question may act on. */
 export const batchSize = 100;
 
-/** The id of some work, and the key of its entity. */
-export type WorkItem = { readonly work: string; readonly key?: string };
+/** The id of some work, the key of its entity, and the stamp of the state that was shown. */
+export type WorkItem = { readonly work: string; readonly key?: string; readonly stamp?: string };
 
 export interface WatchAnswers {
   readonly health: Health;
@@ -55,12 +55,13 @@ export interface WatchAnswers {
 }
 
 /**
- * The result of an action on work: `done` items were changed, and `gone` items had already ended.
- * `problem` is the first error among the others.
+ * The result of an action on work: `done` items were changed, `gone` items had already ended, and
+ * `stale` items had moved on from their stamps. `problem` is the first error among the others.
  */
 export type ActionResult = {
   readonly done: number;
   readonly gone: number;
+  readonly stale: number;
   readonly problem?: string;
 };
 

@@ -12,7 +12,7 @@ import {
 } from "../../core/contract/repair_choices.ts";
 import { isRepairableStep } from "../../core/contract/step_entries.ts";
 import { messageOf } from "../../core/error.ts";
-import type { EntityView } from "../../core/messages/inspection.ts";
+import type { EntityView, Preview } from "../../core/messages/inspection.ts";
 import { button, onValue, select, type SelectOption } from "../viewer/view.ts";
 import { ask, newIdempotencyKey } from "./ask.ts";
 import { Confirmation } from "./confirmation.ts";
@@ -21,6 +21,7 @@ import { describeChoice, verdictOf, verdicts, withPair, withVerdict } from "./re
 
 interface RepairDialogProps {
   readonly agent: string;
+  /** The run as the operator has seen it. The repair is for this state. */
   readonly entity: EntityView;
   readonly onAccepted: (status: string) => void;
   /** Shows a refusal or an error outside the dialog, which may be closed by the time it arrives. */
@@ -48,13 +49,14 @@ export function RepairDialog(
     keys.set(id, idempotencyKey);
     setRefusal(undefined);
     try {
-      const { key } = entity;
+      const { key, stamp } = entity;
       const { status, refusal } = await ask({
         type: "repair",
         repair: "repair",
         agent,
         key,
         choice,
+        ...stamp !== undefined && { stamp },
         idempotencyKey,
       });
       if (refusal === undefined) return void onAccepted(status);
@@ -88,7 +90,7 @@ const verdictOptions: readonly SelectOption[] = [
 ];
 
 function verdictList(
-  { timeline = [], timelineLength = 0 }: EntityView,
+  { timeline = [], timelineLength = 0, previews = {} }: EntityView,
   choice: RepairChoice,
   choose: Choose,
   mayPair: boolean,
@@ -116,6 +118,7 @@ function verdictList(
           userText(step.name),
           " ",
           h("span", { class: "quiet" }, userText(step.status)),
+          inputLine(previews[`${step.number}.input`]),
         ),
         select(verdict ?? "", verdictOptions, change),
       ),
@@ -138,6 +141,11 @@ function verdictList(
         "These are the steps that the page shows. To name others, open them in its table of steps first.",
       ),
   );
+}
+
+/** Tells the steps of one name apart, as the bookings of a flight and of a hotel. */
+function inputLine(input: Preview | undefined): ComponentChild {
+  return input && h("code", null, userText(input.isCut ? `${input.text}…` : input.text, Infinity));
 }
 
 /** The lines of a refusal, with a button in place of each command. */

@@ -55,10 +55,17 @@ interface RunRepairsProps extends AgentProps {
   readonly latest: EntityView;
 }
 
+/** An open dialog. It keeps the view of the run from which it was opened, while the page goes on. */
+interface OpenDialog {
+  readonly repair: RunRepair;
+  readonly seen: EntityView;
+  readonly idempotencyKey: string;
+}
+
 export function RunRepairs(
   { agent, act, controlFlag, entity, latest }: RunRepairsProps,
 ): ComponentChild {
-  const [asked, setAsked] = useState<{ repair: RunRepair; idempotencyKey: string }>();
+  const [asked, setAsked] = useState<OpenDialog>();
   const [outcome, setOutcome] = useState<string>();
   const repairs = repairsOf(latest);
   const whyFinal = latest.index?.status === "failed" && latest.whyFinal !== undefined &&
@@ -73,16 +80,29 @@ export function RunRepairs(
           ".",
         );
   }
-  async function cancel(request: NonNullable<typeof asked>): Promise<string | undefined> {
+  async function cancel(
+    { seen: { key, stamp }, ...request }: OpenDialog,
+  ): Promise<string | undefined> {
     try {
-      const { status } = await ask({ type: "repair", agent, key: entity.key, ...request });
+      const { status } = await ask({
+        type: "repair",
+        agent,
+        key,
+        ...request,
+        ...stamp !== undefined && { stamp },
+      });
       setOutcome(describeAnswer(request.repair, status));
     } catch (error) {
       setOutcome(messageOf(error));
       return messageOf(error);
     }
   }
-  const open = (repair: RunRepair) => setAsked({ repair, idempotencyKey: newIdempotencyKey() });
+  const open = (repair: RunRepair) =>
+    setAsked({
+      repair,
+      seen: repair === "repair" ? entity : latest,
+      idempotencyKey: newIdempotencyKey(),
+    });
   const close = () => setAsked(undefined);
   return [
     whyFinal,
@@ -95,14 +115,14 @@ export function RunRepairs(
     outcome !== undefined && h("p", { role: "status", class: "note" }, userText(outcome, 1000)),
     asked?.repair === "repair" && h(RepairDialog, {
       agent,
-      entity,
+      entity: asked.seen,
       onAccepted: (status) => setOutcome(describeAnswer("repair", status)),
       onProblem: setOutcome,
       close,
     }),
     asked && asked.repair !== "repair" && h(Confirmation, {
       question: `${verbs[asked.repair]} run ${entity.key}`,
-      consequence: consequenceOf(asked.repair, latest),
+      consequence: consequenceOf(asked.repair, asked.seen),
       label: `${verbs[asked.repair]} it`,
       run: () => cancel(asked),
       close,

@@ -3,6 +3,7 @@
 // a running attempt reports meanwhile.
 
 import { cancelledResult } from "../../contract/activity.ts";
+import { blankStamp } from "../../contract/stamp.ts";
 import type { Json } from "../../data/data.ts";
 import { ownValue } from "../../data/record.ts";
 import {
@@ -27,7 +28,8 @@ import { endWork, findWork, releaseWork, retryIfWaiting } from "../work/work.ts"
 import { workRulesOf } from "../work_rules.ts";
 import { InspectionRefusal, requireAnswerFields } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
-import { hasOutcome } from "../work/unusable_result.ts";
+import { isStale } from "./work_stamp.ts";
+import { hasLostResult, hasOutcome, hasRefusedResult } from "../work/unusable_result.ts";
 import { beginRetry, isUnhandled, retryOf } from "../work/given_up.ts";
 import { messageOf } from "../../error.ts";
 import { holdActivity, isActivityHeld, releaseActivity } from "../work/activity_holds.ts";
@@ -35,7 +37,7 @@ import { isHeldByRestore, releaseRestored } from "../work/restore_hold.ts";
 
 export function actOnWork(
   step: Step,
-  { action, work: id, value, ifFailing }: Inspections["ovid.work"],
+  { action, work: id, value, ifFailing, stamp }: Inspections["ovid.work"],
 ): Results["ovid.work"] {
   const work = findWork(step, id);
   if (work === undefined || isMarker(work)) return {};
@@ -43,6 +45,11 @@ export function actOnWork(
   const { thrownAt: _, ...before } = viewOfWork(step, id, work);
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
   const problem = validateAction(step, action, work);
+  // A command without a stamp gets the reason that no stamp would remove.
+  const isChecked = stamp !== undefined && (stamp !== blankStamp || problem === undefined);
+  if (isChecked && isStale(step, action, [id, work], stamp)) {
+    return { work: before, isSkipped: true, isStale: true };
+  }
   if (problem !== undefined) throw new InspectionRefusal(problem);
   const wasHeld = work.isHeld === true;
   if (action === "release") {
@@ -132,14 +139,6 @@ function endHold(step: Step, id: string, work: Work): void {
   retryIfWaiting(step, id, work);
   if (work.kind === "question") askAnew(step, work);
 }
-
-/** Whether work is held because it has succeeded with a result that could not be stored. */
-export const hasLostResult = (work: Work): boolean => hasOutcome(work) && work.result === undefined;
-
-/** Whether an activity has a stored result that its schema refuses. */
-export const hasRefusedResult = ({ instance }: Step, work: Work): boolean =>
-  work.kind === "activity" && work.result !== undefined &&
-  !readResult(instance.definition, work.name, work.result).ok;
 
 function retryGivenUp(step: Step, id: string, work: Activity): void {
   let pending: Activity;

@@ -11,9 +11,9 @@ import {
 } from "../../messages/inspection.ts";
 import type { Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
-import { hasOutcome } from "../work/unusable_result.ts";
+import { hasOutcome, wouldRepeat } from "../work/unusable_result.ts";
 import { findWork } from "../work/work.ts";
-import { hasLostResult, hasRefusedResult, validateAction } from "./actions.ts";
+import { validateAction } from "./actions.ts";
 
 export function withOffer(step: Step, view: WorkView): WorkView {
   const work = view.kind === "request" ? undefined : findWork(step, view.id);
@@ -37,7 +37,7 @@ function offerFor(step: Step, view: WorkView, work: Work): WorkOffer {
     ),
     ...work.isHeld && { hasOwnHold: true },
     ...isPending && hasOutcome(work) && { hasOutcome: true },
-    ...isPending && (hasLostResult(work) || hasRefusedResult(step, work)) && { wouldRepeat: true },
+    ...wouldRepeat(step, work) && { wouldRepeat: true },
   };
 }
 

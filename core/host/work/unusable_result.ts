@@ -6,6 +6,7 @@ import { successPrefix } from "../../messages/work_wording.ts";
 import { shortError } from "../../error.ts";
 import type { Activity, KeptResult, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
+import { readResult } from "./stored_work.ts";
 import { postponement } from "./work.ts";
 
 /** The note about an unusable result. It has `name`, `id`, `error`, and the entity's `key`. */
@@ -15,6 +16,18 @@ export const unusableNote = "activity.unusable";
 export function hasOutcome({ result, isHeld, error }: Work): boolean {
   return result !== undefined || (isHeld === true && error?.startsWith(successPrefix) === true);
 }
+
+/** Whether work is held because it has succeeded with a result that could not be stored. */
+export const hasLostResult = (work: Work): boolean => hasOutcome(work) && work.result === undefined;
+
+/** Whether an activity has a stored result that its schema refuses. */
+export const hasRefusedResult = ({ instance }: Step, work: Work): boolean =>
+  work.kind === "activity" && work.result !== undefined &&
+  !readResult(instance.definition, work.name, work.result).ok;
+
+/** Whether work has succeeded with an unusable result, so that a retry runs it a second time. */
+export const wouldRepeat = (step: Step, work: Work): boolean =>
+  !work.isGivenUp && (hasLostResult(work) || hasRefusedResult(step, work));
 
 /**
  * Stores an unusable result to be parsed again at the next start, since new code may accept it.

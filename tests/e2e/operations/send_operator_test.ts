@@ -178,14 +178,8 @@ async function redoOnce(bank: Bank, client: AgentClient): Promise<void> {
       async () => await client.count({ where: { total } }) === count,
       60_000,
     );
-  const redo = (code: number) =>
-    bank.send(
-      code,
-      "bonuses",
-      { type: "workflow.repair", redo: ["credit"] },
-      "--where",
-      "status=running",
-    );
+  const send = (code: number, message: object) =>
+    bank.send(code, "bonuses", message, "--where", "status=running");
   for (const input of [1, 2]) {
     await bank.send(0, "bonuses", { type: "start", key: `b${input}`, input }, "--operator");
   }
@@ -193,6 +187,9 @@ async function redoOnce(bank: Bank, client: AgentClient): Promise<void> {
   assertMatch(await bank.send(1, "bonuses", other), /refused start: .*another input/);
   await bank.send(0, "bonuses", { type: "go", key: "b1" }, "--operator");
   await untilCredited(1100, 1);
+  const repair = { type: "workflow.repair", redo: ["credit"] };
+  const [, stamp] = /"stamp":"([^"]+)"\}' --where/.exec(await send(1, repair)) ?? [];
+  const redo = (code: number) => send(code, { ...repair, stamp });
   for (const _ of [1, 2]) assertMatch(await redo(1), /1 done, 1 refused.*unfinished/s);
   await bank.send(0, "bonuses", { type: "go", key: "b2" }, "--operator");
   await untilCredited(1100, 1);

@@ -41,7 +41,7 @@ const activity = (name) => (order) => {
   if (fault === "down") throw new Error("the provider is down");
   if (fault === "refuses") throw new NonRetryableError("sold out");
   appendFileSync(folder + "/effects.log", name + " " + order + "\\n");
-  return null;
+  return fault === "misreports" ? 7 : null;
 };
 export default Object.fromEntries(["seat", "charge", "issue", "refund", "unseat"].map((name) => [name, activity(name)]));`;
 
@@ -68,7 +68,7 @@ export class Shop extends RealBoxes {
     return await addressOf(this.run("watch", this.grid, "--control"));
   }
 
-  setFaults(faults: Record<string, "down" | "refuses">): void {
+  setFaults(faults: Record<string, "down" | "refuses" | "misreports">): void {
     // An activity may read the file at any moment.
     Deno.renameSync(this.writeFile("faults.new", faults), this.workspace.file("faults.json"));
   }

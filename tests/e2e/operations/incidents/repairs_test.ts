@@ -160,6 +160,7 @@ Deno.test("after a wrong result, a repair redoes that step and keeps the charge"
     await incident.run(`ovid send grid.json checkout '{"type":"workflow.delete","key":"o17"}'`, 1),
     /^Cannot delete the run: /,
   );
+  assertStringIncludes(await incident.runNext(1), `\n  ${incident.next}\n`);
   await incident.runNext();
   await incident.checkBooks(1);
 });
