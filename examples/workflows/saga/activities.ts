@@ -15,5 +15,5 @@ async function post<T>(path: string, fields: object, { key, signal }: ActivityCo
 
 export default {
   book: (booking, context) => post<string>("book", booking, context),
-  undo: (part, context) => post<null>("undo", { part }, context),
+  undo: (order, context) => post<null>("undo", order, context),
 } satisfies Activities<typeof trip.activities>;

@@ -10,10 +10,10 @@ export default defineStandIn({
   agent: trip,
   state: (): Bookings => new Map(),
   activities: {
-    book(bookings, { part, nights }, { key }) {
-      if (book(bookings, key, part, nights)) return `${key}/${part}`;
+    book(bookings, { part, nights, at }, { key }) {
+      if (book(bookings, { trip: key, part, at }, nights)) return `${key}/${part}`;
       throw new NonRetryableError(`no ${part} for ${nights} nights`);
     },
-    undo: (bookings, part, { key }) => undo(bookings, key, part),
+    undo: (bookings, order, { key }) => undo(bookings, { trip: key, ...order }),
   },
 });
