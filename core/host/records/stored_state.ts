@@ -140,7 +140,7 @@ export function recordError(number: number, count: number, error: unknown): Erro
 export function nanError(field: string, after: string): Error {
   return new Error(
     `its durable state has NaN in ${field} after ${after}. ` +
-      "apply() and upgrade() must accept what older versions wrote",
+      "The code that sets that field must accept what older versions wrote",
   );
 }
 
