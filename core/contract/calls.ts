@@ -1,7 +1,15 @@
 // The types of `calls`: the agents that a definition asks, whose own definitions type its questions.
 
 import type { Schema } from "../schema/schema.ts";
-import type { Answering, Answers, answerTypes, Protocol, Question, Received } from "./message.ts";
+import type {
+  Answering,
+  Answers,
+  answerTypes,
+  OwnCopy,
+  Protocol,
+  Question,
+  Received,
+} from "./message.ts";
 
 /** The definition of a called agent, or a part of it: `{ protocol, requests, queries } as const`. */
 export interface CalledDefinition {
@@ -65,15 +73,20 @@ type AnswersIn<P> = P extends { readonly [answerTypes]?: infer Ans } ? Ans : nev
  *
  * @internal
  */
-type ServedAt<C, N> = keyof AnswersIn<ProtocolAt<C, N>> & keyof ProtocolAt<C, N> & string;
+export type ServedAt<C, N> = keyof AnswersIn<ProtocolAt<C, N>> & keyof ProtocolAt<C, N> & string;
 
 /** @internal */
-type QuestionAt<C, N, K> = K extends keyof ProtocolAt<C, N> ? Question<ProtocolAt<C, N>, K>
+export type QuestionAt<C, N, K> = K extends keyof ProtocolAt<C, N> ? Question<ProtocolAt<C, N>, K>
   : never;
 
 /** @internal */
-type AnswerAt<C, N, K> = ProtocolAt<C, N> extends infer P extends Protocol
+export type AnswerAt<C, N, K> = ProtocolAt<C, N> extends infer P extends Protocol
   ? Received<P, AnswersIn<P>[K & keyof AnswersIn<P>] & keyof P>
+  : never;
+
+/** @internal */
+type OwnAnswerAt<C, N, K> = ProtocolAt<C, N> extends infer P extends Protocol
+  ? OwnCopy<P, AnswersIn<P>[K & keyof AnswersIn<P>] & keyof P>
   : never;
 
 /**
@@ -103,13 +116,13 @@ export type QuestionTo<P extends Protocol, Q extends keyof P, C, N, K> =
  * @internal
  */
 export type AnswerFrom<P extends Protocol, Q, C, N, K> = N extends keyof C
-  ? K extends ServedAt<C, N> ? AnswerAt<C, N, K> : Unchecked
-  : K extends keyof Q ? Received<P, Q[K] & keyof P>
+  ? K extends ServedAt<C, N> ? OwnAnswerAt<C, N, K> : Unchecked
+  : K extends keyof Q ? OwnCopy<P, Q[K] & keyof P>
   : Unchecked;
 
 /** @internal */
 // deno-lint-ignore no-explicit-any
-type Unchecked = any;
+export type Unchecked = any;
 
 /**
  * The names of the handlers in `onAnswer`, `onTimeout` and `onFailure`, such as `stock.reserve`.

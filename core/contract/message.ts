@@ -40,6 +40,24 @@ export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] exte
   [InferInput<P[K]>] ? { readonly type: K } & Body<Infer<P[K]>> : MessageAsWritten<P, K>;
 
 /**
+ * As `Received`, for a workflow or a program that gets a copy of its own. That is not read-only, and so fits the type
+ * that a library infers from the same schema.
+ *
+ * @internal
+ */
+export type OwnCopy<P extends Protocol, K extends keyof P> = [
+  { readonly type: K } & Fields<Infer<P[K]>>,
+][0];
+
+/**
+ * As `Complete`, for a program that gets a copy of its own.
+ *
+ * @internal
+ */
+export type CompleteCopy<P extends Protocol, K extends keyof P> = [Infer<P[K]>] extends
+  [InferInput<P[K]>] ? OwnCopy<P, K> : { readonly type: K } & Fields<InferInput<P[K]>>;
+
+/**
  * Any message of a protocol but plain text, as its sender writes it.
  *
  * @internal
@@ -56,6 +74,9 @@ export type WrittenMessage<P extends Protocol> = {
  * @internal
  */
 type Body<T> = T extends Record<string, never> ? unknown : DeepReadonly<T>;
+
+/** @internal */
+type Fields<T> = T extends Record<string, never> ? unknown : T;
 
 /** A message that an agent with protocol `P` may send straight to another agent. */
 export type DirectMessage<P extends Protocol> = {

@@ -3,15 +3,14 @@
 import type {
   answerTypes,
   AnyMessage,
-  Complete,
-  DirectMessage,
   MessageAsWritten,
   Nothing,
   Numbered,
   Protocol,
   Question,
-  Received,
 } from "../contract/agent.ts";
+import type { Unchecked } from "../contract/calls.ts";
+import type { CompleteCopy, OwnCopy } from "../contract/message.ts";
 
 /**
  * A type of agent, or its protocol.
@@ -50,6 +49,23 @@ export type RequestOf<A> = string extends keyof ProtocolOf<A> ? string
 export type Askable<P extends Protocol> = string extends keyof P ? string
   : Numbered<P> | (keyof Declared<P> & string);
 
+/**
+ * Advice for the compiler's error.
+ *
+ * @internal
+ */
+type NotFromClients = "fromClients does not list any other type";
+
+/**
+ * Those of the types `All` that `fromClients` lets a client send to the agent `A`.
+ *
+ * @internal
+ */
+export type Permitted<A, All = Askable<ProtocolOf<A>>> = A extends
+  { readonly fromClients?: readonly (infer Listed)[] | undefined }
+  ? [All] extends [Listed] ? All : Extract<All, Listed> | NotFromClients
+  : All;
+
 /** A question of type `K` for an agent with protocol `P`, without the `id` that the client fills in. */
 export type AgentQuestion<P extends Protocol, K extends string> = string extends keyof P
   ? AnyMessage
@@ -61,8 +77,11 @@ export type AgentQuestion<P extends Protocol, K extends string> = string extends
  * or else any other numbered message.
  */
 export type AgentAnswer<P extends Protocol, K extends string> = string extends keyof P ? AnyMessage
-  : K extends keyof Declared<P> ? Complete<P, Declared<P>[K] & keyof P>
-  : { [A in Exclude<Numbered<P>, K>]: Received<P, A> }[Exclude<Numbered<P>, K>];
+  : K extends keyof Declared<P> ? CompleteCopy<P, Declared<P>[K] & keyof P>
+  // After a forbidden type, an answer of `any` causes no further errors.
+  : K extends NotFromClients ? Unchecked
+  : { [A in Exclude<Numbered<P>, K>]: OwnCopy<P, A> }[Exclude<Numbered<P>, K>];
 
 /** An event of an agent with protocol `P`: any of its messages. */
-export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage : DirectMessage<P>;
+export type AgentEvent<P extends Protocol> = string extends keyof P ? AnyMessage
+  : { [K in keyof P & string]: OwnCopy<P, K> }[keyof P & string];

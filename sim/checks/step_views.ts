@@ -58,19 +58,20 @@ export type RunView<G = unknown> =
 /**
  * A step of a run: its `name`, and any `input`, `result` or `error`. Its `kind` is `run`, `ask`,
  * `child`, `signal` or `sleep`, and its `status` is `waiting`, `done`, `failed`, `cancelled` or
- * `timed out`. A wait for a signal has the signal's fields as its result.
+ * `timed out`. A wait for a signal has the signal's fields as its result. A test of `name` gives `input` and
+ * `result` their types.
  */
 export type RunStepView<G = unknown> =
   & { readonly status: "waiting" | StepOutcome; readonly error?: string }
-  & (
-    | ActivityStep<ActivitiesOf<G>>
-    | {
-      readonly kind: Exclude<StepKind, "run">;
-      readonly name: string;
-      readonly input?: unknown;
-      readonly result?: unknown;
-    }
-  );
+  & (ActivityStep<ActivitiesOf<G>> | OtherStepOf<G>);
+
+/** @internal */
+type OtherStepOf<G> = "~steps" extends keyof G ? NonNullable<G["~steps"]> : {
+  readonly kind: Exclude<StepKind, "run">;
+  readonly name: string;
+  readonly input?: unknown;
+  readonly result?: unknown;
+};
 
 /**
  * The types of an agent's requests and queries.

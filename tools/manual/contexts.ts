@@ -54,8 +54,8 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   "docs/reference/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
     "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),
-    "activities: { refund": inAgent("onResult: { refund() {} },"),
-    "activities": inAgent("onResult: { reindex() {}, render() {} },"),
+    "activities: { refund": inAgent(`${durable("")} onResult: { refund() {} },`),
+    "activities": inAgent(`${durable("")} onResult: { reindex() {}, render() {} },`),
     "async reply": using(
       "type Activities, type chat, complete",
       `export default { ${hole} } satisfies Activities<typeof chat>;`,

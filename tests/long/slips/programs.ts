@@ -108,6 +108,23 @@ export function relay<P extends Protocol, Q extends keyof P, Ans>(
   ctx.answer(answer);
 }
 
+export function withParts<S extends { readonly durable: () => { n: number } }>(parts: S, receipt: <T>(value: T) => T) {
+  const protocol = { get: z.object({ key: z.string() }), ok: z.object({ count: z.int() }) };
+  return defineAgent({
+    ...parts,
+    type: "parts",
+    keyedBy: "key",
+    protocol,
+    queries: { get: "ok" },
+    on: { get: () => receipt({ count: 1 }) },
+  });
+}
+
+export function counted<T extends { count: number }>(answer: T) {
+  const protocol = { get: z.object({}), ok: z.object({ count: z.int() }) };
+  return defineAgent({ type: "counted", protocol, queries: { get: "ok" }, on: { get: (_state) => answer } });
+}
+
 export function echo<T extends z.ZodType<string, string>>(value: T) {
   const protocol = { get: z.object({ value }), ok: z.object({ count: z.int() }) };
   const ok: Received<typeof protocol, "ok"> = { type: "ok", count: 1 };
@@ -210,4 +227,110 @@ export const mixed = defineAgent({
   on: {},
   onAnswer: { ping: (_state, [{ type }]) => void (type satisfies "pong") },
 });
+`;
+
+/** A service and its client, written as the manual writes them. */
+export const shop: string = `import { defineAgent } from "../../../mod.ts";
+import type { AgentClient } from "../../../client/mod.ts";
+import { z } from "zod";
+
+const key = z.object({ order: z.string() });
+const line = z.object({ item: z.string(), cents: z.int() });
+const view = z.object({ status: z.enum(["open", "paid"]), lines: z.array(line), cents: z.int() });
+
+const stock = {
+  protocol: { reserve: z.object({ item: z.string(), units: z.int() }) },
+  requests: { reserve: null },
+} as const;
+
+const order = defineAgent({
+  type: "order",
+  keyedBy: "order",
+  protocol: {
+    add: key.extend({ line }),
+    pay: key,
+    refund: key,
+    get: key,
+    total: z.object({ cents: z.int(), count: z.int() }),
+    view,
+  },
+  requests: { add: "total", pay: "view", refund: null },
+  queries: { get: "view" },
+  fromClients: ["add", "pay", "get"],
+  calls: { stock },
+  timers: ["expire"],
+  activities: { charge: { input: z.object({ cents: z.int() }), output: z.string() } },
+  durable: z.object({
+    status: z.enum(["open", "paid"]).default("open"),
+    lines: z.array(line).default([]),
+    cents: z.int().default(0),
+    receipt: z.string().optional(),
+  }),
+  index: ({ status }) => ({ status }),
+  on: {
+    add({ durable }, { line }, ctx) {
+      ctx.update({ lines: [...durable.lines, line], cents: durable.cents + line.cents });
+      ctx.ask("stock", { type: "reserve", item: line.item, units: 1 });
+      ctx.setAlarm("expire", ctx.wallNow + 1000);
+      return { cents: durable.cents, count: durable.lines.length };
+    },
+    pay({ durable }, _, ctx) {
+      if (durable.status === "paid") return { status: "paid", lines: [], cents: 0 };
+      ctx.run("charge", { cents: durable.cents });
+    },
+    refund(_state, _message, ctx) {
+      ctx.clear("receipt");
+    },
+    get: ({ durable }) => ({ status: durable.status, lines: durable.lines, cents: durable.cents }),
+  },
+  onResult: {
+    charge({ durable }, result, ctx) {
+      if (result.ok) ctx.update({ status: "paid", receipt: result.value });
+      ctx.answer({ type: "view", status: durable.status, lines: durable.lines, cents: 0 });
+    },
+  },
+  onTimer: { expire: (_state, ctx) => ctx.delete() },
+});
+
+export async function buy(client: AgentClient<typeof order>): Promise<z.infer<typeof view>> {
+  await client.ask({ type: "add", order: "a", line: { item: "tea", cents: 1 } });
+  return await client.ask({ type: "pay", order: "a" });
+}
+`;
+
+/** An invariant that reads the steps of a workflow, and a client that reads its answer. */
+export const steps: string = `import { defineWorkflow } from "../../../mod.ts";
+import type { AgentClient } from "../../../client/mod.ts";
+import type { RunView } from "../../../sim/checks/step_views.ts";
+import { z } from "zod";
+
+const seats = z.object({ seats: z.array(z.string()) });
+const stock = { protocol: { take: z.object({ n: z.int() }), seats }, requests: { take: "seats" } } as const;
+
+const trip = defineWorkflow({
+  type: "trip",
+  input: z.null(),
+  output: seats,
+  fromClients: ["start", "decide"],
+  calls: { stock },
+  activities: { pay: { input: z.int(), output: z.object({ receipt: z.string() }) } },
+  signals: { decide: z.object({ approve: z.boolean() }) },
+  children: { mail: { input: z.string(), output: z.object({ sent: z.int() }) } },
+  *run(flow) {
+    const taken: z.infer<typeof seats> = yield* flow.ask("stock", { type: "take", n: 1 });
+    return taken;
+  },
+});
+
+export function read({ steps }: RunView<typeof trip>): [string?, boolean?, number?, string?] {
+  const paid = steps.find((step) => step.name === "pay");
+  const decided = steps.find((step) => step.name === "decide");
+  const mailed = steps.find((step) => step.kind === "child");
+  const taken = steps.find((step) => step.name === "take");
+  return [paid?.result?.receipt, decided?.result?.approve, mailed?.result?.sent, taken?.result?.seats[0]];
+}
+
+export async function book(client: AgentClient<typeof trip>): Promise<z.infer<typeof seats> | undefined> {
+  return (await client.ask({ type: "start", key: "a", input: null })).output;
+}
 `;

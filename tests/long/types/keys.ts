@@ -29,6 +29,7 @@ const keyed = defineAgent({
   ...parts,
   type: "keyed",
   keyedBy: "name",
+  durable: z.object({}),
   on: {
     get(_state, _get, ctx) {
       answer(ctx);
