@@ -116,13 +116,13 @@ export type QuestionTo<P extends Protocol, Q extends keyof P, C, N, K> =
  * @internal
  */
 export type AnswerFrom<P extends Protocol, Q, C, N, K> = N extends keyof C
-  ? K extends ServedAt<C, N> ? OwnAnswerAt<C, N, K> : Unchecked
+  ? K extends ServedAt<C, N> ? OwnAnswerAt<C, N, K> : AfterMistake
   : K extends keyof Q ? OwnCopy<P, Q[K] & keyof P>
-  : Unchecked;
+  : AfterMistake;
 
 /** @internal */
 // deno-lint-ignore no-explicit-any
-export type Unchecked = any;
+export type AfterMistake = any;
 
 /**
  * The names of the handlers in `onAnswer`, `onTimeout` and `onFailure`, such as `stock.reserve`.

@@ -9,7 +9,7 @@ import type {
   Protocol,
   Question,
 } from "../contract/agent.ts";
-import type { Unchecked } from "../contract/calls.ts";
+import type { AfterMistake } from "../contract/calls.ts";
 import type { CompleteCopy, OwnCopy } from "../contract/message.ts";
 
 /**
@@ -79,7 +79,7 @@ export type AgentQuestion<P extends Protocol, K extends string> = string extends
 export type AgentAnswer<P extends Protocol, K extends string> = string extends keyof P ? AnyMessage
   : K extends keyof Declared<P> ? CompleteCopy<P, Declared<P>[K] & keyof P>
   // After a forbidden type, an answer of `any` causes no further errors.
-  : K extends NotFromClients ? Unchecked
+  : K extends NotFromClients ? AfterMistake
   : { [A in Exclude<Numbered<P>, K>]: OwnCopy<P, A> }[Exclude<Numbered<P>, K>];
 
 /** An event of an agent with protocol `P`: any of its messages. */

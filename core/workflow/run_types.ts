@@ -20,17 +20,17 @@ type Sent<S> = DeepReadonly<InferInput<S>>;
 
 /**
  * All steps that a workflow can take besides its activities. Each has a literal name, so that a test of the name alone
- * gives a step its types. `Cancel` is the question that cancels a child.
+ * gives a step its types. A child is cancelled by the question `childTypes.cancel`.
  *
  * @internal
  */
-export type OtherStep<Sig, P extends Protocol, Q, C, Cl, Cancel> =
+export type OtherStep<Sig, P extends Protocol, Q, C, Cl> =
   | Step<"sleep", "", unknown, unknown>
   | { [K in keyof Sig]: Step<"signal", K, unknown, Sent<Sig[K]>> }[keyof Sig]
   | {
     [K in keyof C]:
       | Step<"child", K, Sent<PartOf<C[K], "input">>, Sent<PartOf<C[K], "output">>>
-      | Step<"ask", Cancel, unknown, unknown>;
+      | Step<"ask", "workflow.cancel", unknown, unknown>;
   }[keyof C]
   | {
     [K in keyof Q & keyof P]: Step<"ask", K, Question<P, K>, Received<P, Q[K] & keyof P>>;

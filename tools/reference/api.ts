@@ -93,9 +93,20 @@ function sectionOf(name: string, declaration: ts.Statement): string {
   const items = members.map((member) => {
     const text = textOf(member);
     const comment = text.includes("```") ? text.replaceAll("\n", "\n  ") : oneLine(text);
-    return `- \`${signatureOf(member)}\`\\\n  ${comment}`;
+    return `- \`${signatureOf(checkedMethodOf(member) ?? member)}\`\\\n  ${comment}`;
   });
   return [`## ${name}`, headOf(declaration), textOf(declaration), items.join("\n")].join("\n\n");
+}
+
+/** The method in a member of the type `Checked<Mistake, { method }["method"]>`. */
+function checkedMethodOf(member: ts.Node): ts.TypeElement | undefined {
+  if (!ts.isPropertySignature(member) || member.type === undefined) return undefined;
+  if (!ts.isTypeReferenceNode(member.type) || member.type.typeName.getText() !== "Checked") {
+    return undefined;
+  }
+  const checked = member.type.typeArguments?.[1];
+  const holder = checked && ts.isIndexedAccessTypeNode(checked) ? checked.objectType : undefined;
+  return holder && ts.isTypeLiteralNode(holder) ? holder.members[0] : undefined;
 }
 
 /** A comment without the examples that are whole programs. The guide has such programs, and an editor shows these. */
