@@ -22,6 +22,8 @@ export const listLayout = {
   totalField: -1,
   /** The most characters of a token. */
   tokenLength: 64,
+  /** The most tokens whose changes a transaction collects in memory, before it writes them. */
+  talliedAtOnce: 65_536,
 } as const;
 
 export interface ListField {

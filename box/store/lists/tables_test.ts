@@ -22,6 +22,7 @@ import { loadModules } from "../database.ts";
 import { StoreFolder } from "../folder.ts";
 import { lineOf } from "../row_lines.ts";
 import { scrubbedListTables } from "./scrub.ts";
+import { listLayout } from "./tables.ts";
 
 const values = ["a", "b c", "é\0", 7, -0.5, true, null, undefined, ["a", "z", 7, 7], []];
 const texts = ["", "Printer jam", "printer", "東京都 jam", "x".repeat(100)];
@@ -309,4 +310,25 @@ Deno.test("a copy during a migration has no old row of a deleted entity, even in
   copy.write(rows.map(lineOf).join(""));
   copy.finish();
   assert(!Deno.readTextFileSync(`${rig.folder}/store-copy.sqlite`).includes("secret"));
+});
+
+slow.test("a transaction may change more tokens than it collects at once", async () => {
+  await using rig = rigOf();
+  const fields = formatFields({ sortable: [], fields: {}, hasWords: true });
+  const rowsOf = (key: string, from: number) => {
+    const words = Array.from({ length: 0.6 * listLayout.talliedAtOnce }, (_, at) => from + at);
+    return [["indexed", `fields ${key}`, fields], [
+      "indexed",
+      `words ${key}`,
+      ` ${words.join(" ")} `,
+    ]];
+  };
+  await rig.write([rig.metaOf(indexedStoreVersion), ...rowsOf("a", 1e5), ...rowsOf("b", 1.3e5)]);
+  await rig.write([...rowsOf("a", 2e5), ...rowsOf("c", 1e5)]);
+  const keysWith = (word: string) =>
+    rig.store.readIndex((index) =>
+      index.places({ ...all, candidates: { kind: "words", terms: termsOf(word) } }, 10)
+    );
+  assertEquals(["100000", "135000", "200000"].map(keysWith), [["c"], ["b", "c"], ["a"]]);
+  await rig.scrub();
 });

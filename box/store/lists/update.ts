@@ -369,10 +369,15 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
   if (texts.size === 0) return;
   database.exec(`create virtual table if not exists list_token using fts5
     (tokens, content = '', contentless_delete = 1, detail = none, tokenize = ascii)`);
-  const { tokenField, tokenLength } = parts.listLayout;
+  const { tokenField, tokenLength, talliedAtOnce } = parts.listLayout;
   const keys = [...texts.keys()];
   const former = parts.formerRowsOf(parts, database, "list_text", keys);
   const tallies = new Map<string, [field: number, token: string, count: number, ids: number]>();
+  const writeTallies = (): void => {
+    const sorted = [...tallies.values()].sort((a, b) => a[1] < b[1] ? -1 : 1);
+    parts.updateTallies(parts, database, sorted, rest);
+    tallies.clear();
+  };
   /** Counts the tokens of a text in or out, and returns them. */
   const tally = (words: string, id: number, change: 1 | -1): string[] => {
     const tokens = parts.tokensOf(words, tokenLength);
@@ -380,6 +385,7 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
       const known = tallies.getOrInsertComputed(token, () => [tokenField, token, 0, 0]);
       known[2] += change;
       known[3] += change * id;
+      if (tallies.size === talliedAtOnce) writeTallies();
     }
     return tokens;
   };
@@ -402,8 +408,7 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
   const ids = added.flatMap(([id, key]) => [id, key]);
   run(removed.sort((a, b) => a - b), 1, (ids) => `delete from list_text where id in (${ids})`);
   run(ids, 2, (rows) => `insert or fail into list_text values ${rows}`);
-  const sorted = [...tallies.values()].sort((a, b) => a[1] < b[1] ? -1 : 1);
-  parts.updateTallies(parts, database, sorted, rest);
+  writeTallies();
   const remove = database.prepare("delete from list_token where rowid = ?");
   const insert = database.prepare("insert into list_token (rowid, tokens) values (?, ?)");
   for (const id of removed) remove.run(BigInt(id));
