@@ -73,6 +73,17 @@ Deno.test("a failed run that no repair has changed needs no stamp", () => {
   assertEquals(run.running(), ["a charge"]);
 });
 
+Deno.test("a second repair without a stamp is not reported as done when the run has ended", () => {
+  const run = started();
+  run.failAtIssue();
+  run.request("workflow.repair", { redo });
+  run.request("cancel");
+  assertMatch(
+    run.refusal("workflow.repair", { keep: [1], stamp: undefined }),
+    /ended as cancelled/,
+  );
+});
+
 Deno.test("a redo in a running run needs a stamp, which its refusal offers with the steps", () => {
   const run = started();
   run.finish("charge");

@@ -14,7 +14,7 @@ const varying: readonly RegExp[] = [
   // The hashes of grids and of simulations.
   /\b(?:[\da-f]{8}){1,2}\b/g,
   // The id of a piece of work, and where it is between its attempts.
-  /^\w+-\w+-\w+(?= activity )/g,
+  /^\w+(?:-\w+)?:\w+-\w+-\w+(?= activity )/g,
   /(?<= activity \w+ \w+ )(?:waiting|running) \d+/g,
   // The cursor of a list.
   /(?<=--after )\S+/g,

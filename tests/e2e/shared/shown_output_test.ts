@@ -54,7 +54,8 @@ const numberOf = (bits: number): fc.Arbitrary<number> =>
     fc.integer({ min: 0, max: bits }).chain((n) => fc.integer({ min: 0, max: 2 ** n - 1 })),
   );
 
-const workLine = (id: string): string => `${id}  activity charge  a2   waiting  2   closed\n`;
+const workLine = (id: string): string =>
+  `0k3j2h1:${id}  activity charge  a2   waiting  2   closed\n`;
 
 Deno.test("isShown() accepts the id of each activity that an agent begins", () => {
   const agent = rig(defineAgent({
