@@ -47,10 +47,9 @@ export function askForPart(ctx: RunContext, agent: string, listing: StepListing)
 export function takePart(step: RunStep, answer: AnyMessage, ctx: RunContext): Ended | undefined {
   const { name, work, listing } = step;
   assert(typeof work === "number" && listing !== undefined, "the step waits for a part");
-  const { type: _type, id: _id, exactSum, ...rounded } = answer;
-  const keepsExactSum = exactSum !== undefined && ctx.format >= exactSumFormat;
-  const part = keepsExactSum ? { ...rounded, exactSum } : rounded;
-  ctx.append(["listed", work, part as Json]);
+  const { type: _type, id: _id, ...part } = answer;
+  const isExact = part.exactSum !== undefined && ctx.format >= exactSumFormat;
+  ctx.append(isExact ? ["listed", work, part as Json, true] : ["listed", work, part as Json]);
   const { progress } = listing;
   assert(progress !== undefined, "the record has advanced the step");
   try {

@@ -7,8 +7,6 @@ import { flowRig } from "../../tests/rigs/flows.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 import { exactOf, formatSum } from "../data/exact_sum.ts";
 import { defineAgent } from "../definitions/define.ts";
-import { advanceCall, beginCall, checkCall } from "../messages/list_calls.ts";
-import { takePart } from "./listing.ts";
 
 const key = z.string();
 
@@ -213,28 +211,17 @@ Deno.test("a count goes on while a repair has set it aside, and a redo begins it
   }
 });
 
-Deno.test("a run adds the parts of a sum exactly, and stores them so only from format 9 on", () => {
+Deno.test("a run adds the parts of a sum exactly, once all of its replicas do", () => {
   const resume = { shard: 0, shards: 1, from: "b" };
-  const resultOf = (part: number) => ({
-    type: "ovid.result",
-    count: 1,
-    counts: [],
-    ...formatSum(exactOf(part)),
-    ...part !== 0.3 && { resume },
-  });
-  const run = started((flow) => flow.sum("cards", "cents"));
-  for (const part of [0.1, 0.2, 0.3]) {
-    run.agent.restart();
-    run.advance(0);
-    const question = run.agent.sent.findLast(({ message }) => message.sum === "cents");
-    run.agent.answer(question, resultOf(part));
+  for (const [format, expected] of [[9, 0.6], [8, 0.1 + 0.2 + 0.3]]) {
+    const run = started((flow) => flow.sum("cards", "cents"), { override: () => ({ format }) });
+    for (const part of [0.1, 0.2, 0.3]) {
+      run.agent.restart();
+      run.advance(0);
+      const question = run.agent.sent.findLast(({ message }) => message.sum === "cents");
+      const fields = { ...formatSum(exactOf(part)), ...part !== 0.3 && { resume } };
+      run.agent.answer(question, { type: "ovid.result", count: 1, counts: [], ...fields });
+    }
+    assertEquals(run.status().output, expected);
   }
-  assertEquals(run.status().output, 0.6);
-
-  const progress = beginCall(checkCall("sum", {}, Error, "cents"));
-  const append = ([kind, , part]) => kind === "listed" && advanceCall(progress, part);
-  const ends = [0.1, 0.2, 0.3].map((part) =>
-    takePart({ work: 1, listing: { progress } }, resultOf(part), { format: 8, append, ask() {} })
-  );
-  assertEquals([ends.at(-1).value, "exactSum" in progress.count], [0.1 + 0.2 + 0.3, false]);
 });

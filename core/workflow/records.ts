@@ -53,8 +53,11 @@ export type RunRecord =
     keepsHistory?: true,
   ]
   | readonly [kind: "retried", step: number, Retries]
-  /** The answer to a question of a list or a count, and the question that follows it. Since format 8. */
-  | readonly [kind: "listed", question: number, part: Json]
+  /**
+   * The answer to a question of a list or a count, and the question that follows it. Since format 8.
+   * The `exactSum` of a part counts only with `isExact`, since format 9.
+   */
+  | readonly [kind: "listed", question: number, part: Json, isExact?: true]
   | readonly [kind: "continued", question: number, next: number]
   | readonly [kind: "noticed", at: number, Notice, count: number]
   | readonly [kind: "rewound", at: number, Divergence]
@@ -173,7 +176,7 @@ export function applyToRun(run: Run, record: RunRecord): void {
     case "retried":
       return void (stepOf(run, record[1]).retries = record[2]);
     case "listed":
-      return addPart(stepAsking(run, record[1]), record[2]);
+      return addPart(stepAsking(run, record[1]), record);
     case "continued":
       return continueStep(run, record);
     default:
@@ -325,9 +328,11 @@ function stepAsking(run: Run, question: number): RunStep {
   return step;
 }
 
-function addPart({ listing }: RunStep, part: Json): void {
+function addPart({ listing }: RunStep, [, , part, isExact]: RunRecord & { 0: "listed" }): void {
   assert(listing !== undefined, "only an open list or count gets a part");
-  advanceCall(listing.progress ??= beginCall(listing.call), part);
+  // Release 0.7.0 records the exact sum of a newer store too, but its replicas add the rounded one.
+  const used = isExact ? part : { ...part as object, exactSum: undefined };
+  advanceCall(listing.progress ??= beginCall(listing.call), used);
 }
 
 function continueStep(run: Run, [, question, next]: RunRecord & { 0: "continued" }): void {
