@@ -10,7 +10,7 @@ import {
   type ListQuery,
 } from "../../core/messages/list_steps.ts";
 import { pastable, repeatFlags } from "../grid/next_command.ts";
-import { shortError } from "../operate/pending.ts";
+import { startOfError } from "../operate/pending.ts";
 import { type Command, exitCodes, givenFlags, type ParsedArguments } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 import { ProgressLine } from "../shell/progress.ts";
@@ -173,7 +173,7 @@ function listLines(
 }
 
 function tableOfFailed(failed: readonly FailedEntity[]): string[] {
-  const rows = failed.map(({ key, code, why }) => [pastable(key), `${code}: ${shortError(why)}`]);
+  const rows = failed.map(({ key, code, why }) => [pastable(key), `${code}: ${startOfError(why)}`]);
   return inColumns([["KEY", "NO ANSWER"], ...rows]);
 }
 
@@ -198,7 +198,7 @@ function tableOf(entities: readonly EntitySummary[]): string[] {
       ),
       problem === undefined && failing !== undefined
         ? `${failing.name}: ${errorCell(failing)}`
-        : shortError(problem ?? ""),
+        : startOfError(problem ?? ""),
       JSON.stringify(answer) ?? "",
     ]),
   ]);

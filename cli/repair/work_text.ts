@@ -14,7 +14,7 @@ import {
 } from "../../core/messages/inspection.ts";
 import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 import { pastable } from "../grid/next_command.ts";
-import { nameWork, shortError } from "../operate/pending.ts";
+import { nameWork, startOfError } from "../operate/pending.ts";
 import type { OperatorClient } from "./inspector.ts";
 import { stampedIdOf } from "./work_id.ts";
 
@@ -67,7 +67,7 @@ export const toEndHold = (lineOf: OperatorClient["lineOf"], name: string): strin
 
 /** The beginning of the last error, and where it was thrown. */
 export const errorCell = ({ error = "-", thrownAt }: WorkView): string =>
-  shortError(error) + (thrownAt ? ` (at ${thrownAt.place})` : "");
+  startOfError(error) + (thrownAt ? ` (at ${thrownAt.place})` : "");
 
 /** A table with one row for each piece of work. */
 export function tableOfWork(all: readonly WorkView[]): string[] {
