@@ -1,5 +1,5 @@
-// The ID by which a command names pending work: its stamp, a colon, and its id. Whoever copies it from
-// a list thus names the state that the list has shown.
+// The ID by which a command names pending work: its stamp, a colon, and its id. An operator who
+// copies it from a list thus names the state that the list has shown.
 
 import { blankStamp } from "../../core/contract/stamp.ts";
 import type { WorkView } from "../../core/messages/inspection.ts";
