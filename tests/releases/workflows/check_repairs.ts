@@ -4,6 +4,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { join } from "@std/path";
 import type { AgentClient } from "../../../client/mod.ts";
+import { refusalOfRepair } from "../../../core/contract/is_workflow.ts";
 import { eventually } from "../../eventually.ts";
 import type { Service } from "./check.ts";
 import type { StoredRepair } from "./stored_repairs.ts";
@@ -30,7 +31,10 @@ export async function checkRepairsEnd(service: Service): Promise<void> {
   assertEquals((await client.inspect("ovid.work", release)).wasHeld, true);
 
   for (const [key, { after = [], effects, end, setAside = [] }] of runs) {
-    for (const message of after) await client.ask({ ...message, key });
+    for (const message of after) {
+      const answer = await client.ask({ ...message, key });
+      assertEquals(refusalOfRepair(message.type, answer), undefined, `run "${key}"`);
+    }
     const { status, output, error } = await eventually(`the end of run "${key}"`, async () => {
       const answer = await client.ask({ type: "status", key });
       return answer.status !== "running" && answer.status !== "stuck" && answer;
