@@ -136,6 +136,7 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
     services: {
       ...Object.fromEntries(services),
       ...needsInit && { init: serviceFor("init") },
+      ...hasActivities(grid) && { release: serviceFor("release") },
       ...running && { apply: serviceFor("apply") },
       ...backup && { backup: backupService(backup, { image, ...client }, file, reach) },
     },
@@ -152,6 +153,10 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
   return headOf(deployment, folder, file, (box) => [...reach, ...identityOf(box)]) +
     composeYaml(body);
 }
+
+/** Whether a restore would hold anything. A box's certificate lacks the right to release it. */
+const hasActivities = (grid: ExportedGrid["grid"]): boolean =>
+  grid.agents.values().some(({ activities }) => activities !== undefined);
 
 /** The service of the backup. It runs no code of the user's, so it gets no secrets from `.env`. */
 function backupService(

@@ -320,9 +320,11 @@ Deno.test("ovid export carries the activities with their imports, and lets them 
     services: { [name: string]: { networks: string[] } };
   };
   assertEquals(networks, { grid: { internal: true }, outside: {} });
-  assertEquals(Object.values(services).map(({ networks }) => networks), [["grid", "outside"], [
-    "grid",
-  ]]);
+  assertEquals(
+    Object.entries(services).slice(1).map(([name, { networks }]) => [name, networks]),
+    [["init", ["grid"]], ["release", ["grid"]]],
+  );
+  assertEquals(Object.values(services)[0].networks, ["grid", "outside"]);
   await assertRejects(
     () => folder.run("compose", { a: bare }, "c"),
     Error,

@@ -29,6 +29,7 @@ export const compose: Supervisor = {
     // The export's first lines show how to send a message, and the other commands take the same flags.
     status:
       `eval "$(sed -n 's/^# \\(.* ovid\\) send \\(.*\\) AGENT MESSAGE/\\1 status \\2/p' compose.yaml)"`,
+    release: "docker compose run --rm release",
     log: "docker compose logs",
     points: "docker compose exec backup ovid points /data",
     fetchBackup: "docker compose cp backup:/data/. ~/saved",

@@ -95,7 +95,7 @@ const commonSteps: Readonly<
   },
 
   async "the backup has gone on, and restores"(server, supervisor) {
-    const { fetchBackup, status } = supervisor.commands;
+    const { fetchBackup, status, release } = supervisor.commands;
     await server.until(
       `rm -rf ~/saved && mkdir -m 700 ~/saved && ${fetchBackup} && ovid dump shop --data ~/saved | grep after-reboot`,
     );
@@ -110,7 +110,7 @@ const commonSteps: Readonly<
     assertEquals(await server.totalOf("after-reboot"), 1);
     assertEquals(await server.totalOf("too-late"), 0);
     await server.run(`${status} --wait 60000`);
-    await server.run(status.replace(" status ", " release "));
+    await server.run(release);
   },
 
   async "running boxes refuse a revoked certificate"(server) {

@@ -43,6 +43,7 @@ export interface Supervisor {
   /** Commands for the operator. */
   readonly commands: {
     readonly status: string;
+    readonly release: string;
     readonly log: string;
     readonly points: string;
     /** Copies the backup into the empty folder ~/saved. */

@@ -13,6 +13,7 @@ const instances = ports.map(instanceOf).join(" ");
 
 const commands = {
   status: "ovid status grid.json",
+  release: "ovid release grid.json",
   log: "journalctl --user --output=short-monotonic --no-hostname --unit='shop*'",
   points: "ovid points ~/backup",
   fetchBackup: "rclone copy ~/backup ~/saved --exclude '*.tmp' --exclude '*.tmp/**'",

@@ -129,7 +129,7 @@ async function ship(
     await fine([site.ovid, "export", system, "grid.json", "--out=out.yaml", ...flags], place);
     const units = await read(Deno.readTextFileSync(join(cwd, "out.yaml")), site);
     for (const [name, unit] of units) {
-      if (name === "init" || name === "apply" || boxes.has(name)) continue;
+      if (["init", "apply", "release"].includes(name) || boxes.has(name)) continue;
       boxes.set(name, new Supervised(() => start(unit.command, unit), unit.final));
     }
     return units;
