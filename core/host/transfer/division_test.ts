@@ -37,7 +37,8 @@ const worker = defineAgent({
       if (way === "alarm") return ctx.setAlarm("own", ctx.wallNow + 500, `${job}`);
       if (way === "activity") return ctx.append(`runs ${job} ${ctx.run("work", job)}`);
       const to = way === "self" ? ctx.self : ctx.self === "a" ? "b" : "a";
-      const options = { durable: true, retryMs: retryMs || Infinity };
+      const once = { retryMs: Infinity, timeoutMs: 3_600_000 };
+      const options = { durable: true, ...retryMs ? { retryMs } : once };
       ctx.askTo(to, { type: "pass", key: target, job }, options);
     },
     pass(_state, { job }, ctx) {
