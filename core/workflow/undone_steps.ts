@@ -42,9 +42,11 @@ export function findUndone(workflow: Workflow, key: string, plan: RepairPlan): U
   const names = new Set(
     taken.flatMap(({ command, earlier }) => earlier ? [] : nameOfStep(command)),
   );
+  // A step that only the path without a failure takes is no undo, even if it has the name of one.
+  const onward = new Set(requests.map(({ earlier }) => earlier?.id));
   const undos = [
     ...taken.flatMap(({ earlier }) => earlier ?? []),
-    ...failed.unmatched.filter((step) => names.has(nameOfStep(step))),
+    ...failed.unmatched.filter((step) => names.has(nameOfStep(step)) && !onward.has(step.id)),
   ].filter((step) => hasEffect(step) && (step.verdict === "keep" || step.verdict === "redo"));
   const lastUndoAt = undos.reduce((at, { since }) => Math.max(at, since), -Infinity);
   return {
