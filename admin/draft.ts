@@ -46,17 +46,22 @@ export async function inDraft<T>(
     const why = describeFileError(error, "folder");
     throw gridError("folder.unwritable", `Cannot write to ${JSON.stringify(dir)}: ${why}`);
   });
-  using held = new DisposableStack();
-  held.defer(() => remove(holder));
   // On a file system without locks, other processes cannot test the lock either, and keep the draft.
-  held.adopt(unlessThrown(() => lockData(holder)), (lock) => lock?.release());
-  const discard = () => held.dispose();
+  let lock = unlessThrown(() => lockData(holder));
+  const discard = () => {
+    try {
+      removeTree(draftIn(holder));
+    } finally {
+      lock?.release();
+      lock = undefined;
+    }
+    remove(holder);
+  };
   signal?.addEventListener("abort", discard);
   try {
     signal?.throwIfAborted();
     if (holdsData) note(holder);
     Deno.mkdirSync(draftIn(holder), { mode: ownerOnly.folder });
-    held.defer(() => removeTree(draftIn(holder)));
     return await write(draftIn(holder));
   } catch (error) {
     // What fails without its folder is not the reason.
@@ -65,7 +70,7 @@ export async function inDraft<T>(
   } finally {
     signal?.removeEventListener("abort", discard);
     // A write that went on after the signal may have made the folder again.
-    if (held.disposed) remove(holder);
+    discard();
   }
 }
 
