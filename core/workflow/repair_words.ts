@@ -160,8 +160,14 @@ export function describeDoubts(
   const ids = listedIds(refused.run);
   const namedUndos = refused.redo.filter((at) => undos?.has(ids[at] ?? -1));
   const these = found.length === 1 ? "this step" : "these steps";
+  const listed = listedSteps(refused.run);
+  const isSpent = (at: number) => listed[at]?.kind === "sleep" && listed[at].end?.[0] === "done";
   const whyOf = (at: number, reason: Reason) =>
-    [reasons[reason], ...shownValue("now", newInputs?.get(ids[at] ?? -1))].join(", ");
+    [
+      reasons[reason],
+      ...reason === "afterRedo" && isSpent(at) ? ["and ends at once if you keep it"] : [],
+      ...shownValue("now", newInputs?.get(ids[at] ?? -1)),
+    ].join(", ");
   return refusalOf(refused, [
     `name ${these} in "keep"${unpaired.length === 0 ? "" : ', in "pair"'} or in "redo"`,
     ...linesOf(refused, found.map(([at, reason]) => [at, whyOf(at, reason)])),
@@ -196,7 +202,7 @@ function verdictChoices(
   // Each undo needs a step of its own among those that run again. At least this many lack one.
   const lacking = allUndos.size - (effects.length - standing.length);
   const undoing = standing.length > 0
-    ? undoChoices(refused, steps, standing, { undos: allUndos.size, lacking })
+    ? undoChoices(refused, steps, standing, { undos: [...allUndos], lacking })
     : [];
   const hasUndo = stepsFor("undo").length > 0;
   // After a refund, to keep it or to redo it alone would finish the order unpaid.
@@ -226,22 +232,24 @@ function undoChoices(
   refused: Refused,
   steps: number[],
   earlier: number[],
-  { undos, lacking }: { readonly undos: number; readonly lacking: number },
+  { undos, lacking }: { readonly undos: number[]; readonly lacking: number },
 ): Line[] {
   const linesFor = (undone: number[]) => linesOf(refused, undone.map((at) => [at]));
   const choiceFor = (
     undone: number[],
   ) => [...linesFor(undone), choiceOf(refused, [], [...undone, ...steps])];
-  if (undos === 1) {
+  if (undos.length === 1) {
     return [
       `If ${steps.length === 1 ? "it" : "one of them"} has undone an earlier step, redo both:`,
       ...earlier.slice(-shownMax.undone).reverse().flatMap((at) => choiceFor([at])),
     ];
   }
+  // The undos include those that the operator already redoes, which the refusal has not listed.
+  const named = `steps ${undos.toSorted((a, b) => a - b).map((at) => at + 1).join(", ")}`;
   return earlier.length <= Math.max(1, lacking)
-    ? ["If they have undone these earlier steps, redo them all:", ...choiceFor(earlier)]
+    ? [`If ${named} have undone these earlier steps, redo them all:`, ...choiceFor(earlier)]
     : [
-      "Redo them together with each of these earlier steps that they have undone:",
+      `Redo ${named} together with each of these earlier steps that they have undone:`,
       ...linesFor(earlier.toReversed()),
     ];
 }

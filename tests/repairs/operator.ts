@@ -123,6 +123,8 @@ export class Operator {
       for (const [step, reason] of doubts) {
         const again = reason.includes("may have undone it")
           ? this.#ifUndone(step, redo)
+          : reason.includes("ends at once if you keep it")
+          ? this.#ifItsPartIsRedone(step, redo)
           : this.#stepsToRedo(step, reason, steps);
         for (const each of again) {
           redo.add(each);
@@ -149,6 +151,14 @@ export class Operator {
     const isUndone = [...redo].some((each) => isUndo(each) && each.id === step.id);
     this.marks.add(isUndone ? "an undone step is pointed out" : "a step before an undo is kept");
     return isUndone && this.options.habit !== "keepsAll" ? [step] : [];
+  }
+
+  /** The sleep, if it is the time limit or the grace period of a step to redo. */
+  #ifItsPartIsRedone(sleep: Step, redo: ReadonlySet<Step>): Step[] {
+    const isOwn = ({ role, number }: Step) =>
+      (role === "warn" && number === sleep.number - 1) ||
+      (role === "call" && Math.abs(number - sleep.number) === 1);
+    return [...redo].some(isOwn) && this.options.habit !== "keepsAll" ? [sleep] : [];
   }
 
   /** The steps that must run again, given that a refusal lists this one. */
@@ -275,7 +285,12 @@ function stepsOf({ timeline = [], timelineLength, previews = {} }: EntityView): 
 /** The steps that a refusal asks about, each with its line. */
 function doubtsIn(refusal: string, steps: readonly Step[]): (readonly [Step, string])[] {
   const [asked = ""] = refusal.split("\nTo ");
-  return [...asked.matchAll(/^ {2}step (\d+) (.*)$/gm)].flatMap(([, number, line = ""]) =>
-    steps.filter((step) => step.number === Number(number)).map((step) => [step, line] as const)
-  );
+  const undone = /^(If|Redo) steps .* undone/m.exec(asked)?.index ?? Infinity;
+  return [...asked.matchAll(/^ {2}step (\d+) (.*)$/gm)].flatMap((match) => {
+    const [, number, line = ""] = match;
+    const reason = match.index > undone ? `${line}: a later step may have undone it` : line;
+    return steps.filter((step) => step.number === Number(number)).map((step) =>
+      [step, reason] as const
+    );
+  });
 }

@@ -55,8 +55,19 @@ const found = {
   "a cancelled run whose code only stamps a step with the time needs no clock": 4000550,
 };
 
+const foundWithColleague = {
+  "a refusal about dropped steps also names the undo that the operator redoes": 16900715,
+  "a refusal about dropped steps names a cleanup that the operator redoes": 16900036,
+  "a refusal says that the time limit of a redone step is spent": 16903196,
+  "a refusal says that the sleep after a dropped step is spent": 16904931,
+};
+
 for (const [claim, seed] of Object.entries(found)) {
   Deno.test(claim, () => assertEquals([...play(seed, alone).harms], []));
+}
+
+for (const [claim, seed] of Object.entries(foundWithColleague)) {
+  Deno.test(claim, () => assertEquals([...play(seed).harms], []));
 }
 
 Deno.test("workflow.repair does no harm if a failover interrupts it", () => {
