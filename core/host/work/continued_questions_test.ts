@@ -1,6 +1,6 @@
 // Which questions of an agent that is not strict survive a crash.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { rig } from "../../../sim/rig/rig.ts";
 import { defineAgent } from "../../definitions/define.ts";
@@ -75,4 +75,10 @@ Deno.test("an alarm's question is plain if it says so, or cannot be durable", ()
     (ctx) => ctx.ask("one", { ...count, id: "own" }),
   ];
   for (const ask of asks) assertEquals(crashedAfter("alarm", ask).sent, [], String(ask));
+});
+
+Deno.test("an alarm's question that would never be repeated is refused, unless it is plain", () => {
+  const once = (options) => (ctx) => ctx.ask("one", count, { retryMs: Infinity, ...options });
+  assertThrows(() => crashedAfter("alarm", once({})), Error, "or pass durable: false");
+  assertEquals(crashedAfter("alarm", once({ durable: false })).sent, []);
 });
