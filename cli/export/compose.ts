@@ -62,14 +62,11 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
   const identityOf = (box: BoxId) =>
     grid.security === undefined ? [] : [`--identity=${fileNameOf(box)}`];
   const published = publishedPorts(deployment);
+  const withActivities = grid.agents.values().filter(({ activities }) => activities !== undefined)
+    .map(({ box }) => box).toArray();
   // These boxes also need the network "outside": an internal network lets no activity reach other
   // systems, and publishes no port.
-  const callers = new Set([
-    ...grid.agents.values().filter(({ activities }) => activities !== undefined).map(({ box }) =>
-      box
-    ),
-    ...published.keys(),
-  ]);
+  const callers = new Set([...withActivities, ...published.keys()]);
   const cache = cached.length > 0 && { XDG_CACHE_HOME: "/cache" };
   const mountsOf = (owner: string) => [
     project ? readOnly(onHost(grid.file), file) : readOnly(folder, dirname(file)),
@@ -136,7 +133,8 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
     services: {
       ...Object.fromEntries(services),
       ...needsInit && { init: serviceFor("init") },
-      ...hasActivities(grid) && { release: serviceFor("release") },
+      // A restore holds activities, and a box's certificate lacks the right to release them.
+      ...withActivities.length > 0 && { release: serviceFor("release") },
       ...running && { apply: serviceFor("apply") },
       ...backup && { backup: backupService(backup, { image, ...client }, file, reach) },
     },
@@ -153,10 +151,6 @@ export function composeFile(deployment: ExportedGrid, folder: string): string {
   return headOf(deployment, folder, file, (box) => [...reach, ...identityOf(box)]) +
     composeYaml(body);
 }
-
-/** Whether a restore would hold anything. A box's certificate lacks the right to release it. */
-const hasActivities = (grid: ExportedGrid["grid"]): boolean =>
-  grid.agents.values().some(({ activities }) => activities !== undefined);
 
 /** The service of the backup. It runs no code of the user's, so it gets no secrets from `.env`. */
 function backupService(

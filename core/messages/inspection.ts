@@ -131,7 +131,7 @@ export interface Inspections {
     readonly value?: Json;
     /** Skips work that no longer fails or whose handler got its failure, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;
-    /** That of the work's view. The action is skipped if the work has moved on; see ../contract/stamp.ts. */
+    /** The stamp in the work's view. The action is skipped if the work has moved on; see ../contract/stamp.ts. */
     readonly stamp?: string;
     /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `release`. */
     readonly isAll?: boolean;
