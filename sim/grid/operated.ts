@@ -5,6 +5,7 @@
 import type { Simulation } from "../../core/config/simulation.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "../checks/invariant.ts";
@@ -143,6 +144,10 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
       const isUsersWorkload = typeof options.simulation.workload === "string";
       return isUsersWorkload ? subjectOfUsersPlay(play) : "all answers";
     },
+    // An `eventually` may throw for a state that it need not expect, such as one during the faults.
+    holdsEventually: options.invariants.some(({ invariant }) => invariant.eventually)
+      ? () => unlessThrown(() => watch.waitsFor() === undefined) === true
+      : undefined,
     broken: () => watch.broken,
     states: (seen) => watch.states(seen),
     skipToAlarm: (beforeMs) => pending.skipToAlarm(beforeMs),

@@ -5,7 +5,9 @@
 import { assert } from "../../core/error.ts";
 import type { RecordingContext } from "../../core/host/handlers/context.ts";
 import type { Acting } from "../../core/host/host.ts";
+import type { Timer } from "../../core/host/timers.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import type { Batch } from "../../core/messages/envelope.ts";
 
 /** Observes handlers. It is called in mid-step, so it must neither throw nor change the world. */
 export interface HandlerObserver {
@@ -33,10 +35,17 @@ export interface TimerObserver {
  */
 type ContextObserver = (box: BoxId, context: RecordingContext) => (() => void) | undefined;
 
+/**
+ * Called after each step of a box, before its effects are carried out, with all timers that are then
+ * set. It must neither throw nor change the world.
+ */
+type BatchObserver = (box: BoxId, batch: Batch, timers: readonly Timer[]) => void;
+
 /** @internal */
 export class HandlerObservers {
   readonly #observers: HandlerObserver[] = [];
   readonly #timerObservers: TimerObserver[] = [];
+  readonly #batchObservers: BatchObserver[] = [];
   #onStep: ContextObserver | undefined;
   #isNotifying = false;
 
@@ -57,6 +66,15 @@ export class HandlerObservers {
 
   observeTimers(observer: TimerObserver): void {
     this.#timerObservers.push(observer);
+  }
+
+  observeBatches(observer: BatchObserver): void {
+    this.#batchObservers.push(observer);
+  }
+
+  /** Shows the effects of a step to the observers of batches. */
+  showBatch(box: BoxId, batch: Batch, host: { readonly timers: readonly Timer[] }): void {
+    for (const observer of this.#batchObservers) observer(box, batch, host.timers);
   }
 
   /**

@@ -284,7 +284,7 @@ export class SimulatedBox {
     if (setting !== undefined) staging?.runs(box, setting, atUs, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
     this.#scheduleRenewal?.();
-    commit.take(batch);
+    this.#commit(batch);
     this.disk.delay.started(this.inbox.takesBatches);
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
   }
@@ -585,7 +585,13 @@ export class SimulatedBox {
     this.inbox.beginStep(batch.appends);
     if (this.load !== undefined) this.inbox.prolong(this.load.stepUs(this.id, taken, batch));
     this.#scheduleRenewal?.();
-    this.#life?.commit.take(batch);
+    this.#commit(batch);
+  }
+
+  #commit(batch: Batch): void {
+    if (this.#life === undefined) return;
+    this.#options.handlers.showBatch(this.id, batch, this.#life.host);
+    this.#life.commit.take(batch);
   }
 
   #drive(host: Host, capacity: Capacity | undefined): CommitPath {
