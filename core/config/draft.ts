@@ -30,6 +30,10 @@ export interface DraftEntry extends AgentSettings, Timing {
   readonly consensus?: Consensus;
   /** How an entry that lives on several boxes is divided. */
   readonly shard?: Sharding;
+  /** For how many agents the entry stands. No entry of a draft has it: see counted.ts. */
+  readonly count?: number;
+  /** The entry with a `count` that it is one of. */
+  readonly memberOf?: AgentId;
   /** The entry of the composite that it belongs to; undefined if it is in the file itself. */
   readonly owner?: AgentId;
 }

@@ -22,7 +22,7 @@ import { readJson } from "./json.ts";
 import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type ServiceAgents, type Services } from "./composite.ts";
 import { oneOf, showPath } from "../text/wording.ts";
-import type { ReportAt } from "./field.ts";
+import { type ReportAt, withAdvice } from "./field.ts";
 import { describeFinding } from "./problem.ts";
 
 type Agents = ReadonlyMap<AgentId, DraftEntry>;
@@ -75,6 +75,7 @@ function readMade(
   return (root?.members ?? []).flatMap((named) => {
     const entry = readAgent(named, false);
     if (entry === undefined) return [];
+    named.get("count")?.reportKey(withAdvice("is only for a grid file", "Return each agent"));
     const strange = (entry.boxes ?? [entry.box]).find((box) => box && !boxes.includes(box));
     if (strange !== undefined) {
       named.report({ found: `lives on ${strange}`, wanted: oneOf(boxes) });

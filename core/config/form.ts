@@ -42,6 +42,10 @@ export const gridLimits = {
   partsMax: 500_000,
   /** The boxes of one entry. */
   boxesMax: 99,
+  /** The agents of one entry with `count`. */
+  countMax: 500,
+  /** The targets that the names of such entries stand for, in all routes as they are written. */
+  memberTargetsMax: 1_000_000,
   shardsMax,
   cacheMbMax: 1_000_000,
   handlerMsMin: 100,

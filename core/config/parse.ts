@@ -4,6 +4,7 @@
 import type { Grid, GridSecurity } from "../grid/grid.ts";
 import type { AgentId } from "../id.ts";
 import { natsServers } from "../grid/nats_servers.ts";
+import { addMembers, routeToMembers, withMembers } from "./counted.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { addComposites, gridOf, ownerOf } from "./expand.ts";
 import { gridKeys, gridLimits, natsPattern, securityKeys } from "./form.ts";
@@ -12,6 +13,7 @@ import {
   type PlaceOf,
   placesOf,
   type Problem,
+  type ProblemReporter,
   Problems,
   type Source,
   sourceOf,
@@ -76,7 +78,7 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
     (path, offset, finding) => problems.add(placeOf(path, offset), finding),
   );
   const form = root === undefined ? emptyForm : formOf(root);
-  const source = sourceOf(shownAs, form.agentsPath, root, placeOf);
+  const inText = sourceOf(shownAs, form.agentsPath, root, placeOf);
   if (root !== undefined) {
     reportKeys(root, form.agentsPath, placeOf);
     reportNumber(root, form);
@@ -87,18 +89,19 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
   // again with those of composites. A grid that a box has stored must open whatever its size.
   const fits = (entries: Iterable<unknown>) => isStored || checkParts(root, form, entries);
   const written = fits(form.agents.map(({ value }) => value)) ? form : emptyForm;
-  const all = addComposites(
-    readAgents(written, services, isStored),
+  const reportIn = (source: Source): ProblemReporter => (path, finding, part) =>
+    problems.add(source.locate([...form.agentsPath, ...path], part), finding);
+  const own = addMembers(readAgents(written, isStored), reportIn(inText));
+  reportReserved(written, own, services);
+  const source = withMembers(inText, own);
+  const report = reportIn(source);
+  const withComposites = addComposites(
+    own,
     services,
-    ({ id, type }, why) => {
-      const found = `cannot become the agents of ${type}`;
-      problems.add(source.locate([...form.agentsPath, id], "key"), {
-        found,
-        wanted: "",
-        hint: why,
-      });
-    },
+    ({ id, type }, why) =>
+      report([id], withAdvice(`cannot become the agents of ${type}`, why), "key"),
   );
+  const all = routeToMembers(withComposites, report);
   const agents = fits(all.values().filter(({ type = "" }) => !services.has(type)))
     ? all
     : new Map<AgentId, DraftEntry>();
@@ -181,12 +184,16 @@ function checkParts(root: Field | undefined, form: Form, entries: Iterable<unkno
   return false;
 }
 
-function readAgents(form: Form, services: Services, isStored: boolean): Map<AgentId, DraftEntry> {
+function readAgents(form: Form, isStored: boolean): Map<AgentId, DraftEntry> {
   const agents = new Map<AgentId, DraftEntry>();
   for (const member of form.agents) {
     const entry = readAgent(member, isStored);
     if (entry !== undefined && !agents.has(entry.id)) agents.set(entry.id, entry);
   }
+  return agents;
+}
+
+function reportReserved(form: Form, agents: Draft["agents"], services: Services): void {
   for (const member of form.agents) {
     const owner = ownerOf(member.key as AgentId, agents, services);
     if (owner === undefined) continue;
@@ -194,7 +201,6 @@ function readAgents(form: Form, services: Services, isStored: boolean): Map<Agen
     const advice = `Choose one that does not begin with ${quote(`${owner.id}/`)}`;
     member.reportKey(withAdvice(found, advice));
   }
-  return agents;
 }
 
 /** Reads the keys next to "agents". */

@@ -105,7 +105,7 @@ Deno.test("parseGrid: says so when the two forms are mixed", () => {
 
 Deno.test("parseGrid: refuses unknown keys, and suggests the nearest", () => {
   assertEquals(words({ 1: { ...dummy, atrs: {} } }), [
-    '1.atrs is not a known key, expected one of type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs. Did you mean "attrs"?',
+    '1.atrs is not a known key, expected one of type, box, count, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs. Did you mean "attrs"?',
   ]);
   assertEquals(words({ agents: { 1: dummy }, plugin: {} }), [
     'plugin is not a known key, expected one of agents, plugins, simulation, limits, security, links, $schema. Did you mean "plugins"?',
@@ -183,7 +183,7 @@ Deno.test("parseGrid: wants a type and a box of every agent", () => {
 
 Deno.test("parseGrid: wants objects where objects belong", () => {
   assertEquals(words({ 1: "dummy", 2: { ...dummy, attrs: [], routes: 5 } }), [
-    '1 is "dummy", expected an object with type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs',
+    '1 is "dummy", expected an object with type, box, count, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs',
     "2.attrs is an array, expected an object",
     "2.routes is 5, expected an object",
   ]);
@@ -316,7 +316,7 @@ Deno.test("parseGrid: counts lines and columns whatever ends a line, and skips a
   assertEquals(errors(`\uFEFF{ "1": ${agent} }`), []);
   assertEquals(errors(`\uFEFF{/**/\r"1": ${agent},\n"2": ${agent},\r\n\r\n  "é": 5}`), [
     "g.json:1:2: the grid has a comment. Remove it, since JSON has no comments",
-    "g.json:5:8: é is 5, expected an object with type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs",
+    "g.json:5:8: é is 5, expected an object with type, box, count, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs",
   ]);
 });
 
@@ -400,7 +400,7 @@ verySlow.test("parseGrid: has limits on the text and its agents", () => {
   const first = (entries: typeof agents) => words(Object.fromEntries(entries))[0];
   assertEquals(
     first(agents),
-    "0 is 0, expected an object with type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs",
+    "0 is 0, expected an object with type, box, count, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs",
   );
   assertEquals(
     first([...agents, ["x", 0]]),

@@ -14,10 +14,10 @@ export function countParts(entries: Iterable<unknown>): number {
   let parts = 0;
   let replicated = 0;
   for (const entry of entries) {
-    const { box, boxes, shard } = fieldsOf(entry);
+    const { box, boxes, shard, count } = fieldsOf(entry);
     if (!Array.isArray(boxes)) {
       addresses.add(box);
-      parts++;
+      parts += upTo(count, gridLimits.countMax, 1);
       continue;
     }
     for (const each of boxes) addresses.add(each);

@@ -96,6 +96,7 @@ export class Problems {
   /** Whether the grid must not run. */
   failed = false;
   readonly #told: Problem[] = [];
+  readonly #texts = new Set<string>();
   #untold = 0;
 
   constructor(readonly file: string) {}
@@ -106,8 +107,15 @@ export class Problems {
     severity: Problem["severity"] = "error",
   ): void {
     this.failed ||= severity === "error";
+    const problem = { ...place, severity, ...finding, ...hint !== undefined && { hint } };
+    // All agents of an entry with a "count" have the same problems.
+    const text = describeProblem(problem);
+    if (this.#texts.has(text)) return;
     if (this.#told.length >= gridLimits.problemsMax) this.#untold++;
-    else this.#told.push({ ...place, severity, ...finding, ...hint !== undefined && { hint } });
+    else {
+      this.#told.push(problem);
+      this.#texts.add(text);
+    }
   }
 
   warn(place: Place, finding: ProblemDescription): void {

@@ -77,7 +77,9 @@ Deno.test("Problems: lists problems by place, and fails by errors alone", () => 
 Deno.test("Problems: counts those beyond its limit", () => {
   const problems = new Problems("a");
   const words = { found: "f", wanted: "w" };
-  for (let i = 0; i < gridLimits.problemsMax; i++) problems.warn(noSource.locate([]), words);
+  for (let i = 0; i < gridLimits.problemsMax; i++) problems.warn(noSource.locate([i]), words);
+  // A problem that it has already is not counted again.
+  problems.warn(noSource.locate([0]), words);
   assertEquals(problems.list().length, gridLimits.problemsMax);
   problems.add(noSource.locate([]), words);
   const listed = problems.list();

@@ -132,6 +132,7 @@ function agentSchema(definitions: readonly AgentShape[]): JsonSchema {
       },
     }),
     anyOf: [{ required: ["box"] }, { required: ["boxes"] }],
+    not: { required: ["count", "boxes"] },
     dependentRequired: Object.fromEntries(severalKeys.map((key) => [key, ["boxes"]])),
     allOf: shapes.map((definition) => ({
       if: { required: ["type"], properties: { type: { const: definition.type } } },

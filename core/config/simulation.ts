@@ -13,6 +13,9 @@ export const simulationLimits = {
   clientsMax: 20,
   requestsMax: 200,
   keysMax: 100,
+  regionsMax: 100,
+  /** The longest delay of a link, and its greatest jitter. */
+  delayMsMax: 60_000,
 } as const;
 
 /** The placeholders in a request that are drawn anew each time. */
@@ -140,6 +143,41 @@ const mail = z.strictObject({
     ),
 }).describe("Messages sent to agents by clients that are put into the grid for it");
 
+const region = z.string().max(idLengthMax).refine(isToken, "expected a name without white space");
+
+function between(most: number, what: string) {
+  const error = `expected ${what}`;
+  return z.number({ error }).min(0, { error }).max(most, { error }).optional();
+}
+
+const { delayMsMax, regionsMax } = simulationLimits;
+const loss = between(1, "a share from 0 to 1, such as 0.1 for 10 %");
+const delay = between(delayMsMax, `a number of milliseconds from 0 to ${delayMsMax}`);
+
+const network = z.strictObject({
+  loss: loss.describe("The share of messages between boxes that are lost; default 0"),
+  delayMs: delay.describe(
+    "How long a message takes, one way; default: 0.1 to 1 ms, or 0 beside jitterMs",
+  ),
+  jitterMs: delay.describe("How much longer a message may take; default 0"),
+  regions: z.union([
+    z.array(region).min(1, { error: "expected the name of at least one region" }).max(regionsMax),
+    z.record(region, z.array(agent)),
+  ]).optional().describe(
+    "A list of names, to which the boxes are dealt in turn, or an object with the agents or boxes of each region",
+  ),
+  links: z.array(z.strictObject({
+    between: z.tuple([region, region], { error: 'expected two regions, such as ["us", "eu"]' })
+      .describe("Two regions, or one region twice"),
+    loss: loss.describe("Replaces loss"),
+    delayMs: delay.describe("Replaces delayMs"),
+    jitterMs: delay.describe("Replaces jitterMs"),
+  })).max(regionsMax * (regionsMax + 1) / 2).optional()
+    .describe("Other values for some pairs of regions, in both directions"),
+  clients: region.optional()
+    .describe("The region of all clients; default: a client is beside whichever box it talks to"),
+}).describe("The loss and delay between boxes in every run; faults come on top");
+
 /** The schema of {@linkcode Simulation}. */
 export const simulationSchema = z.strictObject({
   doc: z.string().min(1).max(gridLimits.nameLengthMax).optional()
@@ -171,6 +209,7 @@ export const simulationSchema = z.strictObject({
     .describe(
       "How long all may take after the faults, without the time that is skipped; default 60000, or more for slow timers",
     ),
+  network: network.optional(),
   faults: z.strictObject({
     spares: z.array(z.enum([...faultNames])).default([])
       .describe("Kinds of faults to leave out, because the agents do not promise to survive them"),
@@ -207,6 +246,7 @@ interface Schemas {
   readonly terminal: typeof terminal;
   readonly mail: typeof mail;
   readonly generated: typeof generated;
+  readonly network: typeof network;
 }
 
 /** The "simulation" of a grid file, with defaults filled in. */
@@ -220,6 +260,9 @@ export type MailSettings = Infer<Schemas["mail"]>;
 
 /** Requests that are generated from their schemas. */
 export type GeneratedSettings = Infer<Schemas["generated"]>;
+
+/** The loss and delay between boxes. */
+export type NetworkSettings = Infer<Schemas["network"]>;
 
 /** The placeholders in a template, with duplicates. */
 export function holesIn(template: unknown): string[] {

@@ -5,6 +5,7 @@ import { withAdvice } from "../../core/config/field.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { fieldsOf, ownValue } from "../../core/data/record.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
+import { type Members, membersIn } from "../../core/config/counted.ts";
 import type { Draft } from "../../core/config/draft.ts";
 import { readBy } from "../../core/config/issues.ts";
 import {
@@ -30,12 +31,17 @@ import { namesOf, offeredBy } from "../workload/generated/offers.ts";
 import { requestsOf } from "../workload/operations.ts";
 import { answersOf } from "../workload/template.ts";
 import { isList } from "../world/plain_grid.ts";
+import { agentsNamed, withMembersNamed } from "./members.ts";
+import { withPlacedBoxes } from "./network.ts";
 
 const root = "simulation";
 
 /** The result of {@linkcode checkSimulation}. */
 export interface CheckedSimulation {
-  /** The grid's "simulation"; undefined if it is missing, or does not match the schema. */
+  /**
+   * The grid's "simulation"; undefined if it is missing, or does not match the schema. It names
+   * only agents, and no entry with a "count". The regions of its network list their boxes.
+   */
   readonly simulation: Simulation | undefined;
   /** All mistakes, in the order of the file. */
   readonly problems: Problem[];
@@ -47,21 +53,23 @@ export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): C
   if (draft.simulation === undefined) return { simulation: undefined, problems: [] };
   const report: ProblemReporter = (path, finding, part) =>
     problems.add(source.locate([root, ...path], part), finding);
-  const checking = { draft, lookUp, report };
+  const members = membersIn(draft.agents);
+  const checking = { draft, lookUp, report, members };
   const read = readBy(simulationSchema, draft.simulation, "a simulation", [], report);
-  const simulation = read && withDeclaredAnswers(read, checking);
-  if (simulation !== undefined) {
-    checkScripted(simulation, checking);
-    checkWorkload(simulation, checking);
-    checkFaults(simulation.faults, checking);
-    checkActivities(simulation, checking);
-  }
+  if (read === undefined) return { simulation: undefined, problems: problems.list() };
+  const written = withDeclaredAnswers(read, checking);
+  checkScripted(written, checking);
+  checkWorkload(written, checking);
+  checkFaults(written.faults, checking);
+  checkActivities(written, checking);
+  const simulation = withPlacedBoxes(withMembersNamed(written, members), draft, report);
   return { simulation, problems: problems.list() };
 }
 
 interface Checking {
   readonly draft: Draft;
   readonly lookUp: LookUp;
+  readonly members: Members;
   /** Reports a problem. Its path is relative to the key "simulation". */
   readonly report: ProblemReporter;
 }
@@ -84,18 +92,20 @@ function checkWorkload(simulation: Simulation, checking: Checking): void {
  * The shape of an agent's type; undefined if the agent does not exist, or its type already has an
  * error.
  */
-export function shapeOf(id: string, { draft, lookUp }: Omit<Checking, "report">) {
+export function shapeOf(id: string, { draft, lookUp }: Pick<Checking, "draft" | "lookUp">) {
   const { type } = draft.agents.get(agentId(id)) ?? {};
   const shape = type === undefined ? undefined : lookUp(type);
   return shape === undefined || "error" in shape ? undefined : shape;
 }
 
 /**
- * Returns the shape of the agent `id`. Reports a problem at `path` if the grid has no such agent.
+ * Returns the shape of the agents that `id` names. Reports a problem at `path` if it names none.
  */
 function checkAgent(id: string, path: Path, checking: Checking): AgentShape | undefined {
-  const ids = [...checking.draft.agents.keys()];
-  if (ids.includes(agentId(id))) return shapeOf(id, checking);
+  const { draft, members } = checking;
+  const [first = id] = agentsNamed(id, members);
+  if (draft.agents.has(agentId(first))) return shapeOf(first, checking);
+  const ids = [...members.keys(), ...draft.agents.keys()];
   checking.report(path, { found: `is ${quote(id)}`, wanted: oneOf(ids), hint: perhaps(id, ids) });
 }
 
@@ -107,7 +117,7 @@ function withDeclaredAnswers(simulation: Simulation, checking: Checking): Simula
   const { workload } = simulation;
   if (typeof workload === "string" || workload.type !== "mail") return simulation;
   const written = fieldsOf(fieldsOf(fieldsOf(checking.draft.simulation).workload).messages);
-  const shape = shapeOf([workload.to].flat()[0] ?? "", checking);
+  const shape = shapeOf(agentsNamed(workload.to, checking.members)[0] ?? "", checking);
   const declared = new Map(Object.entries({ ...shape?.requests, ...shape?.queries }));
   const messages = workload.messages.map((each, index) => {
     if (fieldsOf(written[index]).answers !== undefined) return each;
@@ -147,7 +157,7 @@ function checkGenerated(
     checking.report(["model"], { found, wanted: 'a module, or a "workload" with operations' });
   }
   const everyone = [...checking.draft.agents.keys()];
-  const asked = [to ?? everyone].flat();
+  const asked = agentsNamed(to ?? everyone, checking.members);
   const offered = asked.map((id) => {
     const shape = checkAgent(id, ["workload", "to"], checking);
     // A plugin that was not loaded may offer anything.
@@ -342,7 +352,7 @@ function checkFaults(
     }
     const field = "size" in group ? "size" : "max";
     const most = "size" in group ? group.size : group.max;
-    const boxes = boxesOf(group.agents, checking.draft);
+    const boxes = boxesOf(agentsNamed(group.agents, checking.members), checking.draft);
     if (boxes.size === 0 || most <= boxes.size) continue;
     checking.report(["faults", key, field], {
       found: `is ${most}`,

@@ -107,7 +107,7 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
     }),
     [
       '.workload.type is "terminl", expected one of terminal, mail, generated. Did you mean "terminal"?',
-      ".invariant is not known to a simulation, expected one of doc, workload, scriptedClients, model, invariants, activities, date, livenessMs, faults, " +
+      ".invariant is not known to a simulation, expected one of doc, workload, scriptedClients, model, invariants, activities, date, livenessMs, network, faults, " +
       'sometimes. Did you mean "invariants"?',
       '.model is "kvv", expected kv or counter or the path of a .ts or .js file',
       '.faults.spares[0] is "los", expected one of loss, duplicate, reorder, delay, heavyTail, clog, ' +
@@ -184,7 +184,6 @@ Deno.test("checkSimulation: knows the holes of each place", () => {
     ".workload.lines[1].answers has {reply.x}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}",
     ".workload.lines[1].answers has {textt}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}. " +
     'Did you mean "text"?',
-    ".workload.lines[1].answers has {reply.x}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}",
   ]);
   const messages = [{
     message: { type: "get", n: "{text}" },

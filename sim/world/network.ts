@@ -9,6 +9,7 @@ import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core
 import { type Delay, drawDelay, requireDelay, requireProbability } from "./chance.ts";
 import type { Fate, LinkEvent, Mail } from "./event.ts";
 import type { Load } from "./load.ts";
+import { type LinkQuality, localLink, qualityOf, type Topology } from "./topology.ts";
 
 /** How a simulated network behaves. */
 export interface NetworkOptions {
@@ -28,6 +29,13 @@ export interface NetworkOptions {
    * none.
    */
   readonly late?: Late;
+  /**
+   * The delay and loss of each link, which stay when it is calm. The other options are then faults
+   * on top: `loss` strikes as well, and `latency` adds as much as it exceeds its default.
+   *
+   * @internal
+   */
+  readonly topology?: Topology;
 }
 
 /** How many messages are late, and by how much. */
@@ -45,7 +53,9 @@ export interface Late extends Delay {
 /** How long a message takes on a network without faults. */
 export const latencyDefault: Delay = { minUs: 100, maxUs: 1000 };
 
-const calmOptions: Required<NetworkOptions> = {
+type Faults = Required<Omit<NetworkOptions, "topology">>;
+
+const calmOptions: Faults = {
   latency: latencyDefault,
   loss: 0,
   duplicate: 0,
@@ -110,6 +120,7 @@ export class SimulatedLink {
   readonly from: BoxId;
   readonly to: BoxId;
   readonly addressee: Addressee;
+  readonly quality: LinkQuality;
   random: Random;
   cut = false;
   /** Whether the network's faults are off for this link. */
@@ -123,10 +134,11 @@ export class SimulatedLink {
   /** How many of the next messages of each type will be lost. */
   readonly dropCounts = new Map<string, number>();
 
-  constructor(from: BoxId, to: BoxId, addressee: Addressee, seed: bigint) {
+  constructor(from: BoxId, to: BoxId, addressee: Addressee, quality: LinkQuality, seed: bigint) {
     this.from = from;
     this.to = to;
     this.addressee = addressee;
+    this.quality = quality;
     this.random = seededRandom(deriveSeed(seed, `${from} ${to}`));
   }
 }
@@ -145,7 +157,9 @@ export class SimulatedNetwork {
   };
   #interceptors: readonly Interceptor[] = [];
   load: Load | undefined;
-  readonly #options: Required<NetworkOptions>;
+  readonly #options: Faults & NetworkOptions;
+  /** What `latency` adds on a link with a delay of its own; undefined if nothing. */
+  readonly #extraDelay: Delay | undefined;
   #seed: bigint;
   readonly #world: NetworkSurroundings;
   /** The links by source box, then by target box. */
@@ -161,6 +175,8 @@ export class SimulatedNetwork {
     requireProbability(reorder, "network.reorder");
     requireDelay(late, "network.late");
     requireProbability(late.share, "network.late.share");
+    const extraUs = latency.maxUs - latencyDefault.maxUs;
+    this.#extraDelay = extraUs > 0 ? { ...latency, minUs: 0, maxUs: extraUs } : undefined;
     this.#seed = seed;
     this.#world = surroundings;
   }
@@ -168,7 +184,9 @@ export class SimulatedNetwork {
   #linkOf(from: BoxId, to: BoxId): SimulatedLink {
     const known = this.#links.get(from)?.get(to);
     if (known !== undefined) return known;
-    const link = new SimulatedLink(from, to, this.#world.addressee(to), this.#seed);
+    const { topology } = this.#options;
+    const quality = topology === undefined ? localLink : qualityOf(topology, from, to);
+    const link = new SimulatedLink(from, to, this.#world.addressee(to), quality, this.#seed);
     this.#links.getOrInsertComputed(from, () => new Map()).set(to, link);
     return link;
   }
@@ -181,7 +199,8 @@ export class SimulatedNetwork {
       // Like bytes on a wire, the copy shares nothing with the original.
       this.#post(nowUs, link, { ...envelope, message: copyJson(envelope.message) }, false);
     }
-    this.#post(nowUs, link, envelope, happens(link.random, loss) || takeDrop(link, envelope));
+    const isLost = happens(link.random, link.quality.loss) || happens(link.random, loss);
+    this.#post(nowUs, link, envelope, isLost || takeDrop(link, envelope));
   }
 
   /** Decides whether a packet that is due reaches its box, which is `up` or not. */
@@ -249,7 +268,7 @@ export class SimulatedNetwork {
     this.#world.transcript.record({ kind: "clog", atUs: nowUs, from, to, intervalUs });
   }
 
-  /** From now on mail from one box to another is quick, in order, and not lost. */
+  /** From now on mail from one box to another is in order, and has only the delay and loss of the topology. */
   calm(from: BoxId, to: BoxId): void {
     this.#linkOf(from, to).calm = true;
   }
@@ -287,11 +306,11 @@ export class SimulatedNetwork {
   }
 
   #arrival(nowUs: number, link: SimulatedLink, type: string): number {
-    const { latency, reorder, late } = link.calm ? calmOptions : this.#options;
+    const { reorder, late } = link.calm ? calmOptions : this.#options;
     const { random, intervalUs } = link;
     // On a clogged link, a message waits for the earlier ones.
     if (intervalUs > 0) link.takenUntilUs = Math.max(link.takenUntilUs, nowUs) + intervalUs;
-    const arrivalUs = (intervalUs > 0 ? link.takenUntilUs : nowUs) + drawDelay(random, latency);
+    const arrivalUs = (intervalUs > 0 ? link.takenUntilUs : nowUs) + this.#drawLatency(link);
     const overtakes = happens(random, reorder);
     const lateShare = (late.type ?? type) === type ? late.share : 0;
     if (!overtakes && !happens(random, lateShare)) {
@@ -299,6 +318,14 @@ export class SimulatedNetwork {
     }
     this.counters.reordered++;
     return overtakes ? arrivalUs : arrivalUs + drawDelay(random, late);
+  }
+
+  #drawLatency({ random, calm, quality: { latency } }: SimulatedLink): number {
+    if (latency === undefined) {
+      return drawDelay(random, (calm ? calmOptions : this.#options).latency);
+    }
+    const extra = calm ? undefined : this.#extraDelay;
+    return drawDelay(random, latency) + (extra === undefined ? 0 : drawDelay(random, extra));
   }
 
   #recordFate(nowUs: number, packet: Packet, fate: Exclude<Fate, "flying">): void {

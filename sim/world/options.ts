@@ -138,6 +138,7 @@ const networkOptions: OptionTable<NetworkOptions> = {
   duplicate: true,
   reorder: true,
   late: { ...delayOptions, share: true, type: true },
+  topology: true,
 };
 
 const diskOptions: OptionTable<DiskOptions> = {

@@ -366,7 +366,7 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
   }
   assertStringIncludes(
     keys.err,
-    'agents.a.attr is not a known key, expected one of type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs. Did you mean "attrs"?',
+    'agents.a.attr is not a known key, expected one of type, box, count, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs. Did you mean "attrs"?',
   );
   assertStringIncludes(
     keys.err,
