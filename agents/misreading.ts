@@ -1,16 +1,19 @@
-// Reads the data in a box's folder for stored_contents.ts, without writing to a store.
+// Reads the data in a box's folder to try other code on them, without writing to a store.
 
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import { assert } from "../core/error.ts";
+import { fieldsOf } from "../core/data/record.ts";
+import { assert, messageOf, OvidError } from "../core/error.ts";
 import type { AgentEntry } from "../core/grid/grid.ts";
 import { roleOf } from "../core/grid/parts.ts";
 import type { Suspicion } from "../core/meaning/misreading.ts";
+import { ownerOf } from "../core/meaning/owner_of.ts";
 import type { DurableImage } from "../core/messages/envelope.ts";
-import type { StoreView } from "../core/store.ts";
+import { isStoreError, type StoreView } from "../core/store.ts";
 import { readOnlyStorage } from "./field_check.ts";
 import { journalIn } from "./replicated/restore/refounded.ts";
 import { confirmed, type ReadingCode } from "./stored_contents.ts";
 import { survivorOf } from "./stored_replica.ts";
+import { loadOffline, openStates, type StoredData } from "./stored_states.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 
@@ -21,6 +24,34 @@ export function confirmedInImage(
   reader: ReadingCode,
   image: DurableImage,
 ): string | undefined {
+  return reading(image, (data) => confirmed(suspicions, entry, reader, data));
+}
+
+/**
+ * Loads the data of an agent or a replica as its start would, unless its code is missing or runs only in a sandbox.
+ *
+ * @throws {OvidError} `state.unreadable` if the code cannot load them.
+ */
+export function requireLoadable(
+  entry: AgentEntry,
+  definitions: Definitions,
+  image: DurableImage,
+): void {
+  const own = definitions.get(entry.type);
+  const agent = ownerOf(entry, definitions);
+  if (own === undefined || agent === undefined || agent.derived?.meaning !== undefined) return;
+  try {
+    reading(image, (data) => openStates(loadOffline(entry, own, data), agent));
+  } catch (error) {
+    // No code is to blame for a store that is damaged, or that its running box has written to since the image was read.
+    if ([error, fieldsOf(error).cause].some(isStoreError)) return;
+    if (error instanceof OvidError && error.code === "state.unreadable") throw error;
+    const message = `Cannot start agent ${entry.id}: ${messageOf(error)}`;
+    throw new OvidError("state.unreadable", message, { cause: error });
+  }
+}
+
+function reading<T>(image: DurableImage, read: (data: StoredData) => T): T {
   using open = new DisposableStack();
   const views = new Map<string, StoreView>();
   const refuse = (): never => {
@@ -37,7 +68,7 @@ export function confirmedInImage(
       }),
     view: refuse,
   });
-  return confirmed(suspicions, entry, reader, { image, storage });
+  return read({ image, storage });
 }
 
 /**

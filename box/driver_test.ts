@@ -397,13 +397,17 @@ Deno.test("Driver fires timers, and tells of an end once everything before it is
 
 Deno.test("Driver replaces a definition, waits for what faulted, and puts on disk what upgrade() made", async () => {
   const store = new MemoryStore();
-  const { driver, host, out, faults } = drive(memoryJournal(store).journal);
+  const { driver, clock, host, out, faults } = drive(memoryJournal(store).journal);
   driver.take(add(2));
   driver.take(add(13));
   const newer = { ...adder, version: 2, upgrade: () => ({ total: 100 }) };
   // By then the agent has faulted, and the disk has not been read.
   await Promise.resolve();
   await driver.replace([adderId], newer);
+  const folded = driver.foldRecords();
+  await driver.idle();
+  await clock.advance(5);
+  assert(await folded);
   assertEquals(faults, ["rebuild", "adder revived", "adder revived"]);
   assertEquals(host.inspect(adderId)?.definition.version, 2);
   driver.take(add(1));

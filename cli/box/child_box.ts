@@ -2,6 +2,7 @@
 // when this process is killed.
 
 import { drainMsMax } from "../../core/host/drain.ts";
+import { foldMsMax } from "../../core/host/fold_records.ts";
 import type { GridNews } from "../../admin/change/stage_driver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -12,7 +13,7 @@ import { printRaw } from "../shell/output.ts";
 import { readLogFormat } from "../shell/log.ts";
 import { passSandbox } from "../grid/sandbox.ts";
 import { selfCommand } from "../shell/self.ts";
-import { formatControl, readLines } from "../shell/terminal.ts";
+import { type Control, formatControl, readLines } from "../shell/terminal.ts";
 import { unlessThrown } from "../../core/error.ts";
 
 /** How long a box may take to end before it is killed. */
@@ -27,6 +28,8 @@ export interface ChildBox {
   readonly logged: Promise<unknown>;
   /** Waits for the box's running activities to end. The box keeps serving its groups. */
   drain(): Promise<void>;
+  /** Has the box replace its records by a snapshot. Resolves to whether it has. */
+  fold(): Promise<boolean>;
 }
 
 /**
@@ -43,6 +46,11 @@ export function tellParent(news: GridNews): void {
 /** Tells the parent that this box must be drained before it ends, or that it has been drained. */
 export function tellParentOfDrain(state: "needed" | "done"): void {
   printRaw(`${parentLinePrefix}drain ${state}`, "error");
+}
+
+/** Tells the parent whether the snapshot that it has asked for was written. */
+export function tellParentOfFold(isDone: boolean): void {
+  printRaw(`${parentLinePrefix}fold ${isDone ? "done" : "failed"}`, "error");
 }
 
 function newsIn(line: string): GridNews | undefined {
@@ -75,18 +83,27 @@ export function startChild(
   }).spawn();
   const log = screen?.log ?? ((line: string) => printRaw(line, "error"));
   const control = process.stdin.getWriter();
+  /** Writes a control line, and waits for `answer`. Undefined if the box ends or the time runs out first. */
+  async function ask<T>(line: Control, answer: Promise<T>, msMax: number): Promise<T | undefined> {
+    // The write fails if the box has already ended.
+    control.write(new TextEncoder().encode(formatControl(line))).catch(() => {});
+    const late = Promise.withResolvers<undefined>();
+    const timer = setTimeout(() => late.resolve(undefined), msMax);
+    return await Promise.race([answer, late.promise, process.status.then(() => undefined)])
+      .finally(() => clearTimeout(timer));
+  }
   let drained: PromiseWithResolvers<void> | undefined;
+  let folded: PromiseWithResolvers<boolean> | undefined;
   return {
     box,
     process,
     control,
     async drain() {
-      if (drained === undefined) return;
-      // The write fails if the box has already ended.
-      control.write(new TextEncoder().encode(formatControl({ drain: true }))).catch(() => {});
-      const timer = setTimeout(drained.resolve, drainMsMax);
-      await Promise.race([drained.promise, process.status]);
-      clearTimeout(timer);
+      if (drained !== undefined) await ask({ drain: true }, drained.promise, drainMsMax);
+    },
+    async fold() {
+      folded = Promise.withResolvers();
+      return await ask({ fold: true }, folded.promise, foldMsMax) ?? false;
     },
     logged: Promise.all([
       forEach(readLines(process.stderr), (line) => {
@@ -94,6 +111,8 @@ export function startChild(
         if (news !== undefined) onNews?.(news);
         else if (line === `${parentLinePrefix}drain needed`) drained = Promise.withResolvers();
         else if (line === `${parentLinePrefix}drain done`) drained?.resolve();
+        else if (line === `${parentLinePrefix}fold done`) folded?.resolve(true);
+        else if (line === `${parentLinePrefix}fold failed`) folded?.resolve(false);
         else log(prefix + line);
       }),
       screen && forEach(process.stdout.pipeThrough(new TextDecoderStream()), screen.print),

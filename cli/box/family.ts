@@ -100,6 +100,11 @@ export class Family {
     await Promise.all(this.#running.values().map((child) => child.drain()));
   }
 
+  /** See {@linkcode ChildBox.fold}. False for a box that does not run. */
+  async fold(box: BoxId): Promise<boolean> {
+    return await this.#running.get(box)?.fold() ?? false;
+  }
+
   /** Ends all boxes. */
   async stop(): Promise<void> {
     this.#isOver = true;

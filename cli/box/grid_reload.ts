@@ -2,11 +2,14 @@
 // agent with replicas, which must all run the same code. The parent process restarts all boxes, and
 // they keep their data.
 
-import { resolve } from "@std/path";
+import { join, resolve } from "@std/path";
 import { requireModules } from "../../admin/activities.ts";
-import { versionEntered } from "../../admin/change/running_version.ts";
+import { type RunningVersion, versionEntered } from "../../admin/change/running_version.ts";
+import { dataFolder, gridFolder } from "../../admin/folders.ts";
 import type { LoadedGrid } from "../../admin/load.ts";
 import { FileWatch } from "../../box/file_watch.ts";
+import { isFolder } from "../../box/if_there.ts";
+import { requireRestartable } from "../../box/journal/reload.ts";
 import { findBelow } from "../../box/start/loader.ts";
 import { readSources } from "../../box/plugins/sources.ts";
 import type { Version } from "../../box/plugins/version.ts";
@@ -18,24 +21,27 @@ import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { ParsedArguments } from "../shell/command.ts";
+import { adviseToBeginEmpty } from "./begin_empty.ts";
 import { versionsOf } from "./plugin_reload.ts";
 import { requireRightCode } from "../../admin/code_check.ts";
 
 export interface GridWatchOptions {
   /** Whether a box has failed, so that any edit is worth a restart. */
   readonly awaitsRestart: () => boolean;
+  /** Has a box replace its records by a snapshot. Resolves to whether it has. */
+  readonly fold: (box: BoxId) => Promise<boolean>;
   readonly restart: (loaded: LoadedGrid, added: readonly BoxId[]) => Promise<void>;
   readonly say: (line: string) => void;
 }
 
 /**
  * Restarts the boxes after an edit of the grid file or of a replicated agent, if the grid still
- * loads.
+ * loads, and can start on the stored data.
  */
 export function watchGrid(
   loaded: LoadedGrid,
   call: ParsedArguments,
-  { awaitsRestart, restart, say }: GridWatchOptions,
+  { awaitsRestart, fold, restart, say }: GridWatchOptions,
 ): AsyncDisposable {
   const { path } = loaded;
   const replicated = () => [...versionsOf(loaded).byRestart.values()];
@@ -53,13 +59,15 @@ export function watchGrid(
     const next = await requireGrid(path, call);
     requireModules(next);
     await requireRightCode("run", path, next);
+    const isSame = fingerprintOf(before) === fingerprintOf(next.grid);
+    const entered = await versionEntered(next);
+    const needsApply = !isSame && (!keepsPlaces(before, next.grid) || entered.isChanged);
+    const needsRestart = code !== undefined || !(isSame || needsApply);
+    if (needsRestart) await requireFittingData(path, entered, fold);
     loaded = next;
     edited.clear();
-    const isSame = fingerprintOf(before) === fingerprintOf(next.grid);
-    const needsApply = !isSame &&
-      (!keepsPlaces(before, next.grid) || (await versionEntered(next)).isChanged);
     if (needsApply) say(`ovid: to move or remove agents, run ovid apply ${pastable(path)}`);
-    if (code === undefined && (isSame || needsApply)) return;
+    if (!needsRestart) return;
     say(`ovid: restarts the boxes with their data, since ${code ?? path} has changed`);
     await restart(
       next,
@@ -84,6 +92,21 @@ export function watchGrid(
     },
     lost: (reason) => say(`ovid: ${path} and its plugins are not watched any more: ${reason}`),
   });
+}
+
+/** Checks the data while the boxes still run, since their old code is gone once they have stopped. */
+async function requireFittingData(
+  path: string,
+  { loaded: { grid, definitions }, boxes }: RunningVersion,
+  fold: GridWatchOptions["fold"],
+): Promise<void> {
+  const advise = adviseToBeginEmpty(gridFolder(path), true);
+  for (const box of boxes) {
+    const folder = join(dataFolder(path, box), "journal");
+    if (!isFolder(folder)) continue;
+    await requireRestartable(folder, { grid, box, definitions }, () => fold(box))
+      .catch((error) => Promise.reject(advise(error)));
+  }
 }
 
 /** Whether each agent stays on its box, and in the same group. */

@@ -83,7 +83,9 @@ export type Control =
   /** The terminal's input has ended; the pipe stays open. */
   | { readonly eof: true }
   /** All boxes are about to end: let the running activities end. */
-  | { readonly drain: true };
+  | { readonly drain: true }
+  /** Other code is about to be tried on the data: replace the records by a snapshot. */
+  | { readonly fold: true };
 
 export function formatControl(control: Control): string {
   return `${JSON.stringify(control)}\n`;
@@ -99,6 +101,7 @@ export function parseControl(line: string): Control {
   if (typeof fields.line === "string") return { line: fields.line };
   if (fields.eof === true) return { eof: true };
   if (fields.drain === true) return { drain: true };
+  if (fields.fold === true) return { fold: true };
   throw new SyntaxError(`Cannot read control line ${JSON.stringify(line.slice(0, 80))}`);
 }
 

@@ -5,7 +5,7 @@ import type { AgentDefinition } from "../contract/definition.ts";
 import type { CommitPath } from "./commit.ts";
 
 /** The timeout of {@linkcode foldRecords}. Supervisors commonly kill a process 30 s after they have told it to stop. */
-const foldMsMax = 15_000;
+export const foldMsMax = 15_000;
 
 const pollMs = 5;
 

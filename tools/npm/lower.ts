@@ -27,6 +27,7 @@ const ofBoxes = [
   "box/journal/journal.ts",
   "box/journal/meanings.ts",
   "box/journal/reading.ts",
+  "box/journal/reload.ts",
   "box/store/",
 ];
 

@@ -127,6 +127,69 @@ Deno.test("--watch reloads a plugin in place, keeps what is durable, and keeps t
   await eventually("the next count", () => box.stdout.includes("third 1; 9\n"), 60_000);
 });
 
+/** An agent that appends a record for each request. */
+const voter = (ballot: string, type = "voter") =>
+  `import { defineAgent } from "ovid";
+import { z } from "zod";
+export default defineAgent({
+  type: "${type}",
+  protocol: { vote: z.object({}), votes: z.object({ count: z.int() }) },
+  requests: { vote: "votes" },
+  record: z.object({ ballot: z.literal(${ballot}) }),
+  durable: () => ({ count: 0 }),
+  apply: (durable) => void durable.count++,
+  on: {
+    vote({ durable }, _, ctx) {
+      ctx.append({ ballot: ${ballot} });
+      ctx.answer({ type: "votes", count: durable.count });
+    },
+  },
+});
+`;
+
+Deno.test("--watch restarts the boxes only with code that starts on their data", async () => {
+  await using workshop = new Workshop();
+  const { box } = workshop;
+  const saveGrid = (type: string) =>
+    workshop.writeFile("grid.json", {
+      agents: { group: { type: "./group.ts", boxes: [box] }, single: { type, box } },
+    });
+  saveGrid("./single.ts");
+  workshop.writeFile("group.ts", voter("1", "group"));
+  workshop.writeFile("single.ts", voter("1"));
+  await using grid = workshop.run("box", workshop.grid, "--watch");
+  /** Acts, and returns the log from then on, once that has these words. */
+  async function logs(words: string, act: () => void) {
+    const { length } = grid.stderr;
+    act();
+    await eventually(words, () => grid.stderr.includes(words, length), 120_000);
+    return grid.stderr.slice(length);
+  }
+  let count = 0;
+  async function vote() {
+    count++;
+    for (const agent of ["group", "single"]) {
+      const flags = [`--key=${count}`, "--timeout=60000"];
+      const answer = await workshop.fine("send", workshop.grid, agent, '{"type":"vote"}', ...flags);
+      assertEquals(answer, `votes {"count":${count}}\n`);
+    }
+  }
+  await logs("up, seed", () => {});
+  await vote();
+  const refused = "the grid goes on as it was: The stored data do not fit. To begin empty";
+  const edits = { "record": voter("2", "group"), 'type "group" wrote': voter("1", "other") };
+  for (const [why, text] of Object.entries(edits)) {
+    assertStringIncludes(await logs(refused, () => workshop.replace("group.ts", text)), why);
+  }
+  await logs("up, seed", () => workshop.replace("group.ts", voter("1", "group")));
+  await vote();
+  // The records of an agent on one box do not outlast a graceful stop.
+  workshop.writeFile("next.ts", voter("2"));
+  await logs("up, seed", () => saveGrid("./next.ts"));
+  await vote();
+  assertEquals(grid.stderr.includes("has ended"), false, grid.stderr);
+});
+
 Deno.test("ovid box GRID --watch watches in every box, and a fault names the file of its author", async () => {
   await using workshop = new Workshop();
   const other = workshop.addresses[1];
