@@ -37,6 +37,7 @@ export class RunRecorder {
     );
     const severity = describeSeverity(tallies, 1, Infinity, "It");
     const calls = stage.history.size;
+    const checks = checksOf(play, calls);
     return [
       ...wrap(this.scenario.doc),
       "",
@@ -50,8 +51,9 @@ export class RunRecorder {
           : `The seed turned on these kinds of faults: ${faults.join(", ")}.`,
       ),
       "",
-      "These checks passed:",
-      ...checksOf(play, calls).flatMap((check) => wrap(check, "- ")),
+      ...checks.length === 0 ? [] : ["These checks passed:"],
+      ...checks.flatMap((check) => wrap(check, "- ")),
+      ...play.committed() === 0 ? ["No client got an answer in this run."] : [],
       ...play.model === undefined && calls > 0
         ? ["No model checked whether the answers are linearizable."]
         : [],
@@ -63,7 +65,9 @@ export class RunRecorder {
 function checksOf(play: Play, calls: number): string[] {
   const answered = plural(play.committed(), "operation");
   return [
-    `The workload finished once the faults were over, with ${answered} answered.`,
+    ...play.committed() === 0
+      ? []
+      : [`The workload finished once the faults were over, with ${answered} answered.`],
     ...play.model === undefined || calls === 0
       ? []
       : [`The history of ${plural(calls, "call")} is linearizable.`],

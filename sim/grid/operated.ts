@@ -138,6 +138,8 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     done: () => (look(), play.done()),
     call: (box, servers) => play.call?.(box, servers),
     committed: () => play.committed(),
+    mayLackAnswers: play.mayLackAnswers,
+    moves: () => play.moves?.() ?? 0,
     waitsFor: () => play.waitsFor?.() ?? watch.waitsFor(),
     awaitedSubject() {
       if (play.waitsFor?.() === undefined) return watch.waitsFor() && watch.broken?.subject;

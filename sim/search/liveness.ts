@@ -7,7 +7,7 @@ import type { Call } from "../checker/history.ts";
 import { formatMs } from "../world/event.ts";
 import { type FailureCause, RunFailure, timedOut } from "../world/failure.ts";
 import type { World } from "../world/world.ts";
-import { type Play, subjectOfUsersPlay } from "./scenario.ts";
+import { type Play, progressOf, subjectOfUsersPlay } from "./scenario.ts";
 
 /**
  * How many messages may be sent after the faults while no client gets an answer: a fixed number,
@@ -22,16 +22,16 @@ const unanswered = { afterChurn: 100_000, otherwise: 2_000_000, timesUsual: 3 };
  */
 export function unlessLivelocked(
   world: Pick<World, "mail" | "now">,
-  play: Pick<Play, "committed" | "done" | "waitsFor">,
+  play: Pick<Play, "committed" | "moves" | "done" | "waitsFor">,
   run: "afterChurn" | "otherwise",
 ): () => boolean {
   const messages = unanswered[run];
   const { mail } = world;
   const allowedPerMs = unanswered.timesUsual * mail.sent / Math.max(world.now, 1);
-  const present = () => ({ answers: play.committed(), sent: mail.sent, at: world.now });
+  const present = () => ({ progress: progressOf(play), sent: mail.sent, at: world.now });
   let last = present();
   return () => {
-    if (play.committed() > last.answers) last = present();
+    if (progressOf(play) > last.progress) last = present();
     const sent = mail.sent - last.sent;
     if (sent <= messages + allowedPerMs * (world.now - last.at)) return play.done();
     const text = `Livelock: over ${messages} messages after the last fault, and no answer`;

@@ -556,7 +556,7 @@ class Run {
       withinMs,
       explain: () => timeoutFor(play, withinMs, "all answers"),
     });
-    if (play.committed() === 0) {
+    if (play.committed() === 0 && !play.mayLackAnswers) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });
     }
     this.#mismatch = () => {

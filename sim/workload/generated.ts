@@ -62,7 +62,7 @@ export function generatedWorkload(
   if (early.length + late.length + definitions.length === 0) {
     return {
       sizes: {},
-      play: () => ({ ...playOf([]), committed: () => 1 }),
+      play: () => ({ ...playOf([]), mayLackAnswers: true }),
     };
   }
   const keyFields = new Set(
@@ -112,7 +112,7 @@ export function generatedWorkload(
       const play = { ...playOf(asking), ...run.requests.isDeep && asking.length > 0 && { visit } };
       // A run without any answer passes here, since all of its requests may legitimately still
       // wait.
-      const generated = { ...play, committed: () => 1 + play.committed() };
+      const generated = { ...play, mayLackAnswers: true };
       return definitions.length === 0
         ? run.open.awaitedBy(generated)
         : withScripted(generated, { definitions, targets, simulation, isUpgraded }, run);

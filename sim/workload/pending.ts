@@ -15,6 +15,7 @@ import { describeGroup, groupOf, roleOf, shardIn } from "../../core/grid/parts.t
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { describeWork } from "../world/service_words.ts";
+import { type Play, progressOf } from "../search/scenario.ts";
 import type { World } from "../world/world.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import { checkResultsKept, type LocatedAgent, RetryWatch } from "../checks/work_checks.ts";
@@ -142,18 +143,18 @@ export class PendingWatch {
    * The faults are over. From now on time is skipped whenever the run waits only for what is far
    * ahead.
    */
-  heal(core: readonly string[], play: { committed(): number; done(): boolean }): void {
+  heal(core: readonly string[], play: Pick<Play, "committed" | "moves" | "done">): void {
     const world = this.#world;
     this.runners();
     this.#core = core;
-    this.#committed = () => play.committed();
+    this.#committed = () => progressOf(play);
     if (seededRandom(deriveSeed(world.seed, "patience"))() < asking.share) {
       this.#askingUntil = world.now + Math.min(asking.ms, this.#livenessMs / 10);
     }
     let committed = -1;
     const look = () => {
-      if (committed !== play.committed() || !this.maySkip) this.#movedAt = world.now;
-      committed = play.committed();
+      if (committed !== progressOf(play) || !this.maySkip) this.#movedAt = world.now;
+      committed = progressOf(play);
       if (this.maySkip) this.#skipIfIdle(play.done());
       world.at(world.now + pollMs, look);
     };

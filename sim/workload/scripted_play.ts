@@ -99,8 +99,9 @@ export function withScripted(others: Play, scripted: Scripted, sending: Sending)
   const own = playOf(players);
   const all = open.awaitedBy({
     ...others,
+    committed: () => others.committed() + own.committed(),
     // While this count grows, `PendingWatch` skips no time, and leaves that to `Sleepers`.
-    committed: () => others.committed() + own.committed() + sleepers.moves,
+    moves: () => sleepers.moves,
     done: () => others.done() && own.done(),
     waitsFor: () => others.waitsFor?.() ?? own.waitsFor?.(),
     healed(core) {

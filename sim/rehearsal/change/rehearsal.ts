@@ -45,7 +45,10 @@ export interface ChangeRehearsal {
   after(): Scenario | undefined;
 }
 
-const noClients: Workload = { sizes: {}, play: () => ({ committed: () => 1, done: () => true }) };
+const noClients: Workload = {
+  sizes: {},
+  play: () => ({ committed: () => 0, mayLackAnswers: true, done: () => true }),
+};
 
 /**
  * The rehearsal under the "simulation" of the new grid, or else that of the old one.

@@ -63,6 +63,24 @@ Deno.test("ovid sim: one seed says what ran and what was checked, and no counter
   }
 });
 
+Deno.test("ovid sim: one seed counts exactly the answers that its clients got", async () => {
+  using workspace = new Workspace();
+  const sim = async (...args: string[]) =>
+    (await ovid(["sim", ...args], { cwd: workspace.path })).stdout;
+  Deno.writeTextFileSync(
+    workspace.file("quiet.ts"),
+    'import { defineAgent } from "ovid";\nexport default defineAgent({ type: "quiet", protocol: {}, on: {} });',
+  );
+  const agents = { quiet: { type: "./quiet.ts", box: "127.0.0.1:5100" } };
+  Deno.writeTextFileSync(workspace.file("grid.json"), JSON.stringify({ agents }));
+  const quiet = await sim("grid.json", "1");
+  assertMatch(quiet, /^fine: [^]*No client got an answer in this run\./);
+  assertNotMatch(quiet, /answered/);
+  const service = await sim(projectPath("examples", "service", "grid.json"), "1", "--without=all");
+  const [, count] = /It had (\d+) answers/.exec(service) ?? [];
+  assertMatch(service, new RegExp(`with ${count} operations answered`));
+});
+
 Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own messages", async () => {
   using counter = broken("survivor", "counter.ts", "+= amount", "= amount");
   const small = ["--set=clients=1,requests=2", "--without=all"];
