@@ -29,7 +29,7 @@ export const changeFlags: Flags = {
   "--set NAME=N,...": "Set sizes of the scenario",
   "--without FAULT,...": "Leave out these kinds of faults, or `all`",
   "--steps N,...": "Keep only these steps of the schedule",
-  "--script ACT@MS=BOX,...": `Do this as well, as the page of \`ovid play\` writes it: ${
+  "--script ACT@MS=BOX,...": `Do this as well; BOX is an address, or an agent on that box. Acts: ${
     scriptActs.join(", ")
   }`,
 };

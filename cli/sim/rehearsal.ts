@@ -10,6 +10,7 @@ import type { Scenario } from "../../sim/search/scenario.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
+import { resolveBox } from "../../sim/world/box_names.ts";
 import { BadGridError, badValue, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { loadWatched, readSimulatedGrid, requireNoSandbox } from "./grid_scenario.ts";
 import { printError } from "../shell/output.ts";
@@ -62,12 +63,13 @@ async function loadChange(
   const [old, next] = await loadRehearsed(before, after, { watch: new HandlerWatch() });
   await requireRightCode("simulate", after.path, after);
   const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
-  const notLeaving = applied.lost.find((box) => !leaving.includes(box));
+  const notLeaving = applied.lost.find((name) => !leaving.includes(resolveBox(old.grid, name)));
   if (notLeaving !== undefined) {
     const wanted = leaving.length > 0 ? oneOf(leaving) : "a box that the change removes";
     throw badValue("--lost", notLeaving, wanted);
   }
-  const { scenario, whyIdle } = rehearsalOfChange(old, next, applied);
+  const lost = applied.lost.map((name) => resolveBox(old.grid, name));
+  const { scenario, whyIdle } = rehearsalOfChange(old, next, { ...applied, lost });
   const isAsAsked = whyIdle === undefined || applied.isIdle;
   return { scenario, notices: isAsAsked ? [] : [`the change has no clients, since ${whyIdle}`] };
 }

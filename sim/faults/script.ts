@@ -53,6 +53,19 @@ export function formatScript(steps: readonly ScriptStep[]): string {
   }).join(",");
 }
 
+/** A script with each name of a box replaced by what `boxOf` gives for it. */
+export function withBoxes(
+  steps: readonly ScriptStep[],
+  boxOf: (name: string) => string,
+): ScriptStep[] {
+  const renamed = (act: FaultAct): FaultAct => {
+    if (act.kind === "clog") return { ...act, from: boxOf(act.from), to: boxOf(act.to) };
+    if (act.kind !== "partition") return "box" in act ? { ...act, box: boxOf(act.box) } : act;
+    return { ...act, boxes: act.boxes.map(boxOf), ...act.from && { from: act.from.map(boxOf) } };
+  };
+  return steps.map((step) => ({ ...step, act: renamed(step.act) }));
+}
+
 /**
  * Returns the fault for one item of a script, or undefined if the item is invalid.
  *

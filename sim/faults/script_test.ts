@@ -7,6 +7,7 @@ import type { Scenario } from "../search/scenario.ts";
 import { formatScript, parseScript } from "./script.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatEvent } from "../world/event.ts";
+import { plainGrid } from "../world/plain_grid.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
 function scenarioOf(name: string): Scenario {
@@ -80,4 +81,24 @@ Deno.test("requireScript() refuses a box that the grid does not have, and a mome
   const [box, moment] = ["kill@1=shop", "kill@999999=store"];
   assertThrows(() => check(box), RangeError, 'Cannot use box "shop" in a script, expected one of');
   assertThrows(() => check(moment), RangeError, 'Cannot use "kill@999999.000=store" in a script');
+});
+
+Deno.test("makePlan() takes an agent for its box, in each act of a script", () => {
+  const grid = plainGrid({
+    n1: { type: "kvs_replica", box: "127.0.0.1:1" },
+    n2: { type: "kvs_replica", box: "127.0.0.1:2" },
+    n3: { type: "kvs_replica", box: "127.0.0.1:2" },
+  });
+  const scenario = { ...scenarioOf("kvs"), grid: () => grid };
+  const scheduleOf = (a: string, b: string) => {
+    const text = `kill@1=${a},cut@2=${b},cut@3=${a}~${b},delay@4+5=${b}~${a},jump@6+7=${b}`;
+    const changes = { without: faultNames, script: parseScript(text) };
+    const plan = makePlan(scenario, 1n, changes);
+    requireScript(scenario, plan, changes);
+    return plan.schedule;
+  };
+  for (const name of ["n2", "n2+n3"]) {
+    assertEquals(scheduleOf("n1", name), scheduleOf("127.0.0.1:1", "127.0.0.1:2"));
+  }
+  assertThrows(() => scheduleOf("n1", "n4"), RangeError, "expected one of n1, n2+n3");
 });

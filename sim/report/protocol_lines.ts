@@ -20,7 +20,7 @@ import {
 import { latencyDefault } from "../world/network.ts";
 import { askerType } from "../world/plain_grid.ts";
 import { describeRecord } from "../world/service_words.ts";
-import { boxNamerOf } from "./box_names.ts";
+import { boxNamerOf } from "../world/box_names.ts";
 import { clippedText, describeLinks, timedLine } from "./event_lines.ts";
 import type { ChangedFields } from "./field_changes.ts";
 

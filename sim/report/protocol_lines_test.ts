@@ -3,7 +3,7 @@ import { agentId, type BoxId } from "../../core/id.ts";
 import type { Delay } from "../world/chance.ts";
 import type { Fate } from "../world/event.ts";
 import { askerType, plainGrid } from "../world/plain_grid.ts";
-import { boxNamerOf } from "./box_names.ts";
+import { boxNamerOf } from "../world/box_names.ts";
 import { protocolLines, type StoryEvent } from "./protocol_lines.ts";
 
 const grid = plainGrid({

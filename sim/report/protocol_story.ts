@@ -6,7 +6,7 @@ import { type Changes, makePlan, programOf } from "../search/plan.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
-import { boxNamerOf, isAddress } from "./box_names.ts";
+import { boxNamerOf, isAddress } from "../world/box_names.ts";
 import { watchFields } from "./field_changes.ts";
 import { protocolLines, type StoryEvent } from "./protocol_lines.ts";
 
