@@ -108,7 +108,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--jobs N": "Number of processes; default: one per processor",
     "--shrink": "Shorten a failure as far as possible; another seed may show it in a shorter run",
     "--check-determinism": "Run each seed twice, and show the first step that differs",
-    "--counts": "Print all counters: of one run, or of a batch beyond those that fit on a screen",
+    "--counts": "Print the counters of faults, notes and messages",
     "--parts":
       "Show the parts of agents with boxes: in a story, a diagram and a report, and all counts",
     "--trace FILE": "Write every event of the run to FILE",

@@ -44,8 +44,8 @@ const stateCut: Truncation = { lengthMax: 300, start: 170, end: 120, gap: " … 
  */
 const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 4 };
 
-/** The size of a screen, minus the line that names the first seed. */
-const screen = { lines: 23, columns: 100 };
+/** The width of a line in a summary, less its indentation. */
+const columns = 98;
 
 /** How many fault steps a failure lists. A run that is not shrunk may have hundreds. */
 const stepsMax = 30;
@@ -259,59 +259,17 @@ function namesToShow(names: readonly string[], focus: readonly NarratedEntity[])
   return [...byAgent.flatMap((all) => all.slice(0, 1)), ...byAgent.flatMap((all) => all.slice(1))];
 }
 
-/** Which counts a summary has. */
+/** Whether a summary has the counters. */
 export interface SummaryCountOptions {
   readonly scenario: Scenario;
-  /** How to ask for all counts, such as a flag. Without it, all are shown. */
+  /** How to ask for the counters, such as a flag. Without it, they are shown. */
   readonly askForAll?: string | undefined;
 }
 
-/** The name of a counter, and its numbers. */
-type CountRow = readonly [mark: string, ...figures: number[]];
-
-/** The width of a column of counts. Two columns fit into 100 characters. */
-const columnWidth = 49;
-const figureWidth = 9;
-
-/** The counts of messages, timers and handlers, and the notes of Ovid's own protocols. */
-const ofProtocols =
-  /^(mail|timer|handler|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
-
-/**
- * All counts as a table, or those that matter most and fit on a screen. It has a heading if
- * `headings` has any.
- *
- * @param rows Sorted by name.
- * @param otherLines How many lines the summary has beside the rows.
- */
-function countTable(
-  rows: readonly CountRow[],
-  headings: readonly string[],
-  { scenario: { sometimes = [] }, askForAll }: SummaryCountOptions,
-  otherLines: number,
-): string[] {
-  const rowsMax = screen.lines - otherLines;
-  const cell = ([mark, ...figures]: readonly (string | number)[]) => {
-    const right = figures.map((figure) => ` ${figure}`.padStart(figureWidth)).join("");
-    return `  ${mark}`.padEnd(columnWidth - right.length) + right;
-  };
-  const heading = headings.length === 0 ? [] : [cell(headings)];
-  if (askForAll === undefined) return [...heading, ...rows.map(cell)];
-  const wanted = new Set(sometimes.map((each) => typeof each === "string" ? each : each.mark));
-  const rankOf = ([mark]: CountRow) =>
-    mark.startsWith("fault.") ? 2 : wanted.has(mark) ? 0 : ofProtocols.test(mark) ? 3 : 1;
-  const ranked = rows.filter((row) => rankOf(row) < 3).sort((a, b) => rankOf(a) - rankOf(b));
-  const fit = ranked.length <= rowsMax
-    ? ranked
-    : ranked.filter((row) => cell(row).length <= columnWidth).slice(0, 2 * rowsMax);
-  const cells = rows.filter((row) => fit.includes(row)).map(cell);
-  const height = cells.length <= rowsMax ? cells.length : Math.ceil(cells.length / 2);
-  const more = rows.length - cells.length;
-  return [
-    ...heading.map((line) => height < cells.length ? `${line} ${line}` : line),
-    ...cells.slice(0, height).map((left, row) => `${left} ${cells[height + row] ?? ""}`.trimEnd()),
-    ...more === 0 ? [] : [`  and ${plural(more, "more count")}: ${askForAll}`],
-  ];
+/** A line of a table of counters: the name, and its figures. */
+function countLine([mark, ...figures]: readonly (string | number)[]): string {
+  const right = figures.map((figure) => ` ${figure}`.padStart(9)).join("");
+  return `  ${mark}`.padEnd(49 - right.length) + right;
 }
 
 /**
@@ -332,7 +290,7 @@ export function formatRun(
       plural(result.events, "event")
     } in ${result.virtualMs} virtual ms, hash ${result.hash}${formatUnsent(options, isReached)}`,
     ...sentences?.map((line) => `  ${line}`.trimEnd()) ??
-      countTable(Object.entries(result.counters), [], options, 0),
+      Object.entries(result.counters).map(countLine),
     ...advice,
   ].join("\n");
 }
@@ -378,7 +336,7 @@ export function formatSummary(
   moments?: number,
 ): string {
   const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
-  const severity = summary.failed > 0 ? [] : describeSeverity(tallies, runs, screen.columns - 2);
+  const severity = summary.failed > 0 ? [] : describeSeverity(tallies, runs, columns);
   const lines = [
     `${plural(runs, moments === undefined ? "seed" : "run")} in ${seconds.toFixed(1)} s: ${
       formatCount(events)
@@ -392,33 +350,32 @@ export function formatSummary(
     (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`) +
     (summary.failed > 0 ? "" : formatUnsent(options, summary.isReached)),
     ...severity.map((line) => `  ${line}`),
-    "",
   ];
-  // The failure is printed above, so omit the table to keep it on the screen.
-  if (summary.failed > 0 && options.askForAll !== undefined) {
-    return lines.with(-1, `  to see what the runs reached, ${options.askForAll}`).join("\n");
-  }
+  const { askForAll } = options;
+  const hint = `  to see what the runs reached, ${askForAll}`;
+  // The failure is printed above, and must stay on the screen.
+  if (summary.failed > 0 && askForAll !== undefined) return [...lines, hint].join("\n");
   const rare = unreached.filter(({ runsMin }) => runs < runsMin)
     .map(({ mark, runsMin }) => `${mark} (in ${runsMin} seeds)`);
-  const columns = options.askForAll === undefined ? Infinity : screen.columns - 2;
+  const width = askForAll === undefined ? Infinity : columns;
   const remarks = [
     ...missed.length > 0 ? ["", `  ${formatMissed(missed)}`] : [],
     ...rare.length > 0
-      ? ["", `  ${listWithin("to be reached by larger batches:", rare, columns)}`]
+      ? ["", `  ${listWithin("to be reached by larger batches:", rare, width)}`]
       : [],
     ...adviceLines(summary.advice),
   ];
-  const rows = Array.from(tallies, ([mark, { count, runs }]) => [mark, count, runs] as const);
-  const otherLines = lines.length + remarks.length + 2;
-  const table = countTable(rows, ["reached", "times", "in runs"], options, otherLines);
-  return [...lines, ...table, ...remarks].join("\n");
+  if (askForAll !== undefined) return [...lines, hint, ...remarks].join("\n");
+  const rows = Array.from(tallies, ([mark, { count, runs }]) => [mark, count, runs]);
+  const table = [["reached", "times", "in runs"], ...rows].map(countLine);
+  return [...lines, "", ...table, ...remarks].join("\n");
 }
 
 /** A line with as many items as fit, and the number of the others. */
-function listWithin(start: string, items: readonly string[], columns: number): string {
+function listWithin(start: string, items: readonly string[], width: number): string {
   for (let count = items.length;; count--) {
     const more = count === items.length ? "" : ` and ${items.length - count} more`;
     const line = `${start} ${items.slice(0, count).join(", ")}${more}`;
-    if (line.length <= columns || count <= 1) return line;
+    if (line.length <= width || count <= 1) return line;
   }
 }

@@ -24,7 +24,7 @@ const rehearse = ({ path: cwd }, ...args) =>
 Deno.test("ovid sim --apply-to passes a sound change, with one process as with two", async () => {
   using workspace = grids();
   const hashes = await Promise.all([["--jobs=1"], ["--jobs=2"], ["--idle"]].map(async (flags) => {
-    const { code, stdout, stderr } = await rehearse(workspace, "--runs=10", ...flags);
+    const { code, stdout, stderr } = await rehearse(workspace, "--runs=10", "--counts", ...flags);
     // A slow run shows its progress.
     assertEquals([code, stderr.replaceAll(/^\d+ of 10 seeds.*\n/gm, "")], [0, ""], stdout);
     assertEquals(stdout.includes("answered.add"), !flags.includes("--idle"));

@@ -27,16 +27,16 @@ function broken(
 const storyIn = (stdout: string) => /^What happened.*:\n([^]*?)\n\n/m.exec(stdout)?.[1] ?? "";
 const withoutTimes = (story: string) => story.replaceAll(/^ *[\d.]+ +| \(sent .*\)$/gm, "");
 
-Deno.test("ovid sim: a summary fits on a screen, and --counts has the rest", async () => {
+Deno.test("ovid sim: a summary fits on a screen, and only --counts has counters", async () => {
   const batch = ["1", "--runs", "4", "--jobs", "1"];
   const shop = projectPath("examples", "shop", "grid.json");
   for (const args of [[shop, ...batch], ["vr", ...batch]]) {
     const { stdout } = await ovid(["sim", ...args]);
     const lines = stdout.trimEnd().split("\n");
     assert(lines.length <= 24 && lines.every(({ length }) => length <= 100), stdout);
-    assertMatch(stdout, /and \d+ more counts: add --counts/);
-    if (args[0] === shop) assertNotMatch(stdout, ofParts);
-    if (args[0] === "vr") assertMatch(stdout, /note\.vr\./);
+    assertMatch(stdout, /to see what the runs reached, add --counts\n/);
+    assertNotMatch(stdout, /^ +[\w.]+ +\d+ +\d+/m);
+    assertMatch((await ovid(["sim", ...args, "--counts"])).stdout, /^ +fault\.\w+ +\d+ +\d+$/m);
   }
   const { stdout } = await ovid(["sim", "vr", "1", "--counts"]);
   const { counters } = JSON.parse((await ovid(["sim", "vr", "1", "--json"])).stdout);
