@@ -118,7 +118,7 @@ async function newAgent(name: string, call: ParsedArguments): Promise<string[]> 
   refuseFlags(call, ["agents"], "for an agent. It applies only to a lab");
   refuseFlags(call, ["add"], "for an agent. It applies only to a service");
   const template = call.has("text") ? templates.text : templates.typed;
-  const into = call.value("into") ?? ".";
+  const into = call.value("into") ?? name;
   requireName(name);
   const folder = resolve(into);
   // An existing deno.json decides where `ovid` is found.
@@ -187,7 +187,7 @@ Run npm install in it, then npm test and npm run dev. Its AGENTS.md has the rule
 With --add, the folder gets only the service's files, and belongs to the project of the nearest package.json. None of
 your files is changed: the commands that remain are printed.
 
-ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
+ovid new agent writes a folder NAME with NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts, and grid.schema.json and
 .vscode/settings.json for editors if they are missing. If Ovid runs from its sources, a deno.json says where they are.
 The tests and the simulation pass: change the agent, and see what fails.
 
@@ -202,7 +202,8 @@ Existing files are never overwritten: exit code 2.`,
     "--add": "Add the service to the project that is here, in place of writing a new project",
     "--text": "An agent that speaks text at numbered ports, in place of typed messages",
     "--agents": "A lab with a skeleton, a solution and a simulation of agents",
-    "--into FOLDER": "Output folder; default: this folder",
+    "--into FOLDER":
+      "Write an agent's files into FOLDER, or make the folder of a service or a lab there",
   },
   examples: {
     "ovid new service meter": "A Node project with a service and its tests",
@@ -211,7 +212,7 @@ Existing files are never overwritten: exit code 2.`,
       after: ["echo {} > package.json"],
     },
     "ovid new agent counter": "A durable counter",
-    "ovid new agent letters --text --into ./letters": "Letters that all arrive",
+    "ovid new agent letters --text --into .": "Letters that all arrive, in this folder",
     "ovid new lab chat": "An assignment: write a chatroom",
     "ovid new lab causal --agents": "An assignment: write causal broadcast",
   },

@@ -67,7 +67,7 @@ async function tryInstaller(tool: string, archive: string, linker = ""): Promise
   };
   const call = (...args: string[]) => fine(tool, args, { cwd, env });
   await call("add", `ovid@file:${archive}`, ...packages);
-  await call("ovid", "new", "agent", "counter");
+  await call("ovid", "new", "agent", "counter", "--into=.");
   await call("ovid", "check", "counter.json");
   assertMatch((await call("ovid", "test")).stdout, /\| [1-9]\d* passed/);
   await call("exec", "node", "simulating.mjs");
@@ -104,7 +104,7 @@ export async function tryTools(test: Deno.TestContext, archive: string): Promise
     }
   });
   await test.step("plain jest uses the client", async () => {
-    await call("ovid", "new", "agent", "counter");
+    await call("ovid", "new", "agent", "counter", "--into=.");
     await using _box = follow(bin("ovid"), ["box", "grid.json", "--new"], cwd);
     // A test that fails leaves its client open, and jest would wait for that for ever.
     await fine(bin("jest"), ["client.test.js"], { cwd, timeoutMs: 200_000 });

@@ -26,6 +26,9 @@ Deno.test({
     assertEquals(await fine(box, { stdin: "get a\n" }), "1\n");
     await Deno.remove(join(cwd, ".ovid"), { recursive: true });
     assertEquals(await fine(box, { stdin: "get a\n" }), "No such entry\n");
-    assertMatch(await fine("ovid new agent counter && ovid test"), /\| [1-9]\d* passed/);
+    assertMatch(
+      await fine("ovid new agent counter && cd counter && ovid test"),
+      /\| [1-9]\d* passed/,
+    );
   },
 });

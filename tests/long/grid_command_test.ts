@@ -67,7 +67,7 @@ const flagsOf = (kind: string): string[] => kind === "text" ? ["--text"] : [];
 for (const kind of ["typed", "text"]) {
   Deno.test(`ovid new agent, ${kind}: what it writes passes as it is written`, async () => {
     using folder = new Folder({ sources: true });
-    const written = await folder.ovid("new", "agent", "mine", ...flagsOf(kind));
+    const written = await folder.ovid("new", "agent", "mine", "--into=.", ...flagsOf(kind));
     assertEquals([written.code, written.err], [0, ""]);
     const files = [...Deno.readDirSync(folder.path)].map(({ name }) => name).sort();
     const sources = ["mine.json", "mine.ts", "mine_invariant.ts", "mine_test.ts"];
@@ -113,7 +113,7 @@ for (const kind of ["typed", "text"]) {
 Deno.test("ovid new agent: the types of both kinds are right with the generated deno.json", async () => {
   using folder = new Folder({ sources: true });
   const kinds = ["typed", "text"];
-  for (const kind of kinds) await folder.ovid("new", "agent", kind, ...flagsOf(kind));
+  for (const kind of kinds) await folder.ovid("new", "agent", kind, "--into=.", ...flagsOf(kind));
   const files = kinds.flatMap((kind) => [`${kind}.ts`, `${kind}_invariant.ts`, `${kind}_test.ts`]);
   const { code, out, err } = await deno(folder.path, "check", ...files);
   assertEquals(code, 0, out + err);
@@ -124,7 +124,10 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
   await folder.write("mine.ts", "// Mine.");
   await folder.write("mine_test.ts", "// Mine.");
   const refusals: [string[], string][] = [
-    [["new", "agent", "mine"], "Cannot write agent mine: mine.ts, mine_test.ts is there already"],
+    [
+      ["new", "agent", "mine", "--into=."],
+      "Cannot write agent mine: mine.ts, mine_test.ts is there already",
+    ],
     [["new", "agent", "chat"], "there is a built-in type of this name"],
     [["new", "agent", "../x"], 'Cannot name an agent "../x", did you mean x --into ..?'],
     [["new", "agent", "x/"], 'Cannot name an agent "x/", expected a to z'],
@@ -143,6 +146,10 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
   }
   assertEquals([...Deno.readDirSync(folder.path)].length, 2);
   assertEquals(await folder.read("mine.ts"), "// Mine.");
+  const own = await folder.ovid("new", "agent", "mine");
+  assertMatch(own.out, /^wrote mine\/mine\.ts\n[^]*Next:\n {2}cd mine\n/);
+  const names = [...Deno.readDirSync(folder.path)].map(({ name }) => name);
+  assertEquals(names.sort(), ["mine", "mine.ts", "mine_test.ts"]);
   const into = await folder.ovid("new", "agent", "other", "--into", "a/b");
   assertEquals(into.code, 0, into.err);
   assertStringIncludes(into.out, "wrote a/b/other.ts");
@@ -161,7 +168,7 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
 
 Deno.test("ovid sim GRID: the model finds an agent that counts twice, and the command repeats it", async () => {
   using folder = new Folder();
-  await folder.ovid("new", "agent", "mine");
+  await folder.ovid("new", "agent", "mine", "--into=.");
   await folder.edit(
     "mine.ts",
     "ctx.append({ amount });",
@@ -203,7 +210,7 @@ Deno.test("the example of Raft is right, and would not be if servers forgot thei
 
 Deno.test("ovid sim GRID --runs: Ctrl-C ends the batch, and its summary is printed", async () => {
   using folder = new Folder();
-  await folder.ovid("new", "agent", "mine");
+  await folder.ovid("new", "agent", "mine", "--into=.");
   await folder.edit("mine.ts", "export default", 'console.error("loaded");\n\nexport default');
   const sim = ["sim", "mine.json", "1", "--runs", "1000000", "--jobs", "2"];
   const { command, args } = ovidCommand(sim);
@@ -233,7 +240,7 @@ Deno.test("ovid sim GRID --runs: Ctrl-C ends the batch, and its summary is print
 
 Deno.test("ovid sim GRID: the invariant finds letters that come twice, and those that never come", async () => {
   using folder = new Folder();
-  await folder.ovid("new", "agent", "mine", "--text");
+  await folder.ovid("new", "agent", "mine", "--text", "--into=.");
   const own = await folder.read("mine.ts");
   await folder.edit("mine.ts", "if (Number(number) === state.durable.arrived + 1)", "if (line)");
   const twice = await folder.ovid("sim", "mine.json", "1", ...firstFailure);
@@ -265,7 +272,7 @@ Deno.test("ovid sim GRID: the invariant finds letters that come twice, and those
 
 Deno.test("ovid sim GRID: an agent that draws its own chance is exit 12, with its line and what to use", async () => {
   using folder = new Folder();
-  await folder.ovid("new", "agent", "mine");
+  await folder.ovid("new", "agent", "mine", "--into=.");
   const flags = ["sim", "mine.json", "1", "--runs", "5", "--check-determinism"];
   const innocent = await folder.ovid(...flags);
   assertEquals(innocent.code, 0, innocent.out + innocent.err);
@@ -287,7 +294,7 @@ for (
 ) {
   Deno.test(`ovid sim GRID --runs: a variable that ${left} for all runs is named as the cause`, async () => {
     using folder = new Folder();
-    await folder.ovid("new", "agent", "mine");
+    await folder.ovid("new", "agent", "mine", "--into=.");
     await folder.edit("mine.ts", "export default", "let left = 0;\n\nexport default");
     await folder.edit("mine.ts", "ctx.append(", `${change}\n      ctx.append(`);
     const { code, out, err } = await folder.ovid(
@@ -312,7 +319,7 @@ const workload = { type: "mail", to: "a", messages };
 
 Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 3, as ovid check says", async () => {
   using folder = new Folder();
-  await folder.ovid("new", "agent", "mine");
+  await folder.ovid("new", "agent", "mine", "--into=.");
   await folder.write("nothing.ts", "export const x = 1;\n");
   await folder.write("wrong.ts", "export default { doc: 'x' };\n");
   await folder.write("broken.ts", "export default {\n");
@@ -384,7 +391,7 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
 
 Deno.test("ovid sim GRID: an invariant that throws is a failure with its words, and modules may be one's own", async () => {
   using folder = new Folder();
-  await folder.ovid("new", "agent", "mine");
+  await folder.ovid("new", "agent", "mine", "--into=.");
   await folder.write(
     "broken.ts",
     `import { defineInvariant, type View } from "ovid/sim";

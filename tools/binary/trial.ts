@@ -45,7 +45,7 @@ async function tryInFolder(path: string, cwd: string): Promise<string | undefine
   const ovid = (args: readonly string[], expected: string) => run(path, args, expected, cwd);
   try {
     await ovid(["--version"], `ovid ${version}\n`);
-    await ovid(["new", "agent", "counter"], `wrote ${grid}`);
+    await ovid(["new", "agent", "counter", "--into=."], `wrote ${grid}`);
     await ovid(["check", grid], "counter");
     await ovid(["sim", grid, "1", "--runs", "4"], "fine 4,");
     await ovid(["test"], "| 0 failed");
