@@ -62,6 +62,8 @@ export type TraceMessage =
     readonly cause?: string | undefined;
   }
   | { readonly type: "trace_missed"; readonly count: number }
+  /** Sent once, if no agent declares the type in the tracer's filter. */
+  | { readonly type: "trace_undeclared"; readonly declared: string[] }
   /** For tracers that want states: the process of the box, before the first of them, and its {@linkcode processSpace}. */
   | { readonly type: "trace_box"; readonly process: number; readonly space: string }
   /** The state of an agent in outline, as JSON text, after a change; `null` if the agent is not running. */
@@ -95,6 +97,8 @@ export interface TracingOptions {
   readonly host: Pick<Host, "agents" | "instanceOf">;
   /** The grid, which says what is a part; default: nothing is. */
   readonly grid?: Pick<Grid, "agents">;
+  /** The types of messages that the grid's agents declare. */
+  readonly declared: () => string[];
   /** Called for each delivered message, even without tracers. */
   readonly always?: Host["observer"];
   /** Sets the function to call for each delivered message; undefined removes it. */
@@ -112,6 +116,8 @@ interface Tracer {
   /** Whether it has every state that the others have. */
   isUpToDate: boolean;
   missed: number;
+  /** The type in its filter, until that has been looked up. */
+  uncheckedType: string | undefined;
 }
 
 /** The tracers of one box. */
@@ -139,7 +145,8 @@ export class Tracing {
     const problem = validateReader(caller);
     if (problem !== undefined) return problem;
     if (this.#tracers.size >= tracersMax) return "too many programs trace this box";
-    this.#tracers.set(client, { filter, parts, wantsStates, isUpToDate: false, missed: 0 });
+    const tracer = { filter, parts, wantsStates, isUpToDate: false, missed: 0 };
+    this.#tracers.set(client, { ...tracer, uncheckedType: filter.type });
     const { always, watch } = this.#options;
     watch((envelope) => {
       const span = always?.(envelope) ?? this.#spanAfter(envelope.trace);
@@ -168,6 +175,7 @@ export class Tracing {
     const curious: [AgentId, Tracer][] = [];
     for (const [id, tracer] of this.#tracers) {
       const hasRoom = this.#hasRoom(id, tracer);
+      if (hasRoom) this.#checkType(id, tracer);
       if (!tracer.wantsStates) continue;
       if (hasRoom && !tracer.isUpToDate) {
         this.#options.send(id, { type: "trace_box", process: Deno.pid, space: processSpace() });
@@ -182,6 +190,15 @@ export class Tracing {
       const agent = agents[this.#nextAgent++ % agents.length];
       if (agent !== undefined) this.#tellState(agent, curious);
     }
+  }
+
+  /** The tracer goes on in any case, since a client may send a type that nothing declares. */
+  #checkType(id: AgentId, tracer: Tracer): void {
+    const { uncheckedType: type } = tracer;
+    tracer.uncheckedType = undefined;
+    if (type === undefined || type === "text" || type.startsWith("ovid.")) return;
+    const declared = this.#options.declared();
+    if (!declared.includes(type)) this.#options.send(id, { type: "trace_undeclared", declared });
   }
 
   #tellState(agent: AgentId, curious: readonly [AgentId, Tracer][]): void {

@@ -18,6 +18,7 @@ function rig() {
     queued: (tracer) => queued.get(tracer) ?? 0,
     send: (to, message) => sent.push({ to, message }),
     date: () => 7,
+    declared: () => ["ping", "put"],
     host: {
       get agents() {
         return [...states.keys()];
@@ -198,4 +199,13 @@ Deno.test("Tracing: turns away wrong filters, programs from elsewhere, and one t
     assertEquals(join(`c${index}`, {}), undefined);
   }
   assert(join("late", {})?.includes("too many"));
+});
+
+Deno.test("Tracing: a tracer is told once that nothing declares its type", () => {
+  const { tracing, join, got } = rig();
+  for (const type of ["ping", "text", "ovid.failed", "pnig"]) join(type, { type });
+  tracing.tick();
+  tracing.tick();
+  assertEquals([got("ping"), got("text"), got("ovid.failed")], [[], [], []]);
+  assertEquals(got("pnig"), [{ type: "trace_undeclared", declared: ["ping", "put"] }]);
 });

@@ -2,8 +2,9 @@
 
 import type { LoadGridOptions, ReadGridOptions } from "../../admin/grid_file.ts";
 import { type LoadedGrid, loadGridWith } from "../../admin/load.ts";
+import { isFolder } from "../../box/if_there.ts";
 import { printable } from "../../core/text/escape.ts";
-import type { Flags, ParsedArguments } from "../shell/command.ts";
+import { type Flags, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { printError } from "../shell/output.ts";
 import { loadEnvFile } from "./env_file.ts";
@@ -22,10 +23,19 @@ export const gridFlags: Flags = {
     "Allow addresses that other machines can reach; anyone who can connect can act as any agent",
 };
 
-export function readGridOptions(call: ParsedArguments): LoadGridOptions {
+/** @throws {UsageError} if --plugins names no folder. */
+export function readPluginFolders(call: ParsedArguments): string[] {
   const folder = call.value("plugins");
+  if (folder === undefined) return [];
+  if (isFolder(folder)) return [folder];
+  throw new UsageError(
+    `Cannot use ${JSON.stringify(folder)} for --plugins: there is no such folder`,
+  );
+}
+
+export function readGridOptions(call: ParsedArguments): LoadGridOptions {
   return {
-    pluginFolders: folder === undefined ? [] : [folder],
+    pluginFolders: readPluginFolders(call),
     insecure: call.has("insecure"),
     sandbox: readSandbox(call),
     bundled: call.has("watch"),

@@ -12,8 +12,8 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { pluginsFlag } from "../grid/file.ts";
-import { isFile, isFolder } from "../../box/if_there.ts";
+import { pluginsFlag, readPluginFolders } from "../grid/file.ts";
+import { isFile } from "../../box/if_there.ts";
 import { readSandbox, sandboxFlags } from "../grid/sandbox.ts";
 import { join, resolve } from "@std/path";
 import { listPlugins, loadTypes, type TypeNames } from "../../box/start/loader.ts";
@@ -214,13 +214,7 @@ export async function findAgents(
   for (const [name, definition] of builtIns) found.set(name, { name, definition, file: undefined });
   const failed = new Map<string, string>();
   if (call.has("no-plugins")) return { found: [...found.values()], failed };
-  const folder = call.value("plugins");
-  if (folder !== undefined && !isFolder(folder)) {
-    throw new UsageError(
-      `Cannot use ${JSON.stringify(folder)} for --plugins: there is no such folder`,
-    );
-  }
-  const options = { builtIns, sandbox: readSandbox(call), pluginFolders: folder ? [folder] : [] };
+  const options = { builtIns, sandbox: readSandbox(call), pluginFolders: readPluginFolders(call) };
   const names = await namesOf(grid);
   // First the types that the grid uses, some of them by path, then those that it could use.
   const listed = [...(await listPlugins(names, options)).keys()]

@@ -131,12 +131,25 @@ function readSteps(text: string): number[] {
   });
 }
 
-/** Rejects sizes that the scenario does not have, before anything runs. */
+/** Rejects sizes, steps and boxes that the run does not have, before anything runs. */
 export function requirePlan(scenario: Scenario, seed: bigint, changes: Changes): void {
   try {
     requireScript(scenario, makePlan(scenario, seed, changes), changes);
+    requireSteps(scenario, seed, changes);
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(error.message);
     throw error;
   }
+}
+
+function requireSteps(scenario: Scenario, seed: bigint, { steps, ...others }: Changes): void {
+  if (steps === undefined) return;
+  const ids = makePlan(scenario, seed, others).schedule.map(({ id }) => id);
+  const missing = steps.find((step) => !ids.includes(step));
+  if (missing === undefined) return;
+  const last = ids.at(-1) ?? 0;
+  const why = missing > 0 && missing < last
+    ? "--without leaves it out"
+    : `seed ${seed} has ${last === 0 ? "no steps" : `steps from ${ids[0]} to ${last}`}`;
+  throw new UsageError(`Cannot keep step ${missing} of --steps: ${why}`);
 }

@@ -45,6 +45,7 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
     ],
     [["kvs", "1", "--without", "los"], "Did you mean loss"],
     [["kvs", "1", "--steps", "x"], "expected numbers of steps"],
+    [["kvs", "1", "--steps", "9999"], "Cannot keep step 9999 of --steps: seed 1 has"],
     [["kvs", "1", "--runs", "0"], "expected a whole number from 1"],
     [["kvs", "1", "--guided"], "Cannot use --guided for one run"],
     [["kvs", "1", "--runs", "2", "--trace", "x"], "Cannot use --trace for more than one run"],

@@ -13,8 +13,10 @@ Deno.test("ovid test fails if --filter matches no test", async () => {
   assertMatch(stderr, /no test with "dads" in its name/);
 });
 
-Deno.test("ovid agents fails if --plugins names no folder", async () => {
-  const { code, stderr } = await ovid(["agents", "--plugins", "plugnis"]);
-  assertEquals(code, 2);
-  assertMatch(stderr, /"plugnis" for --plugins: there is no such folder/);
+Deno.test("a command fails if --plugins names no folder", async () => {
+  for (const words of [["agents"], ["check", "examples/kvs/grid.json"]]) {
+    const { code, stderr } = await ovid([...words, "--plugins", "plugnis"]);
+    assertEquals(code, 2);
+    assertMatch(stderr, /"plugnis" for --plugins: there is no such folder/);
+  }
 });

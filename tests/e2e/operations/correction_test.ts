@@ -62,6 +62,9 @@ Deno.test("ovid entity --set corrects an entity on one box, in a sandbox and in 
     await eventually(`the log line of ${agent}`, () => logs().split("\n").some(isLogged));
   }
   assertNotMatch(logs(), /hush/);
+  const paged = site.run("entity", site.grid, "plain", "opera", "--timeout=60000", "--from=2");
+  assertEquals((await paged.end()).code, 2);
+  assertMatch(paged.stderr, /Cannot use --from: entity "opera" of agent plain has no timeline/);
   const split = (...words) => set(site, "split", ...words);
   assertMatch(await split("opera", '{"seats":200}'), /^0 .*has these values already/s);
   const { fields, before, after } = JSON.parse(

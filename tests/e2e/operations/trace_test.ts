@@ -51,6 +51,8 @@ Deno.test("ovid trace: shows the mail of all boxes, narrowed down by agent, type
   assertEquals(text.stderr.includes("the client closes"), false, text.stderr);
   assertStringIncludes(text.stdout, "needle");
   assertEquals(none.stdout, "");
+  const warning = "Unknown message type nothing, which no agent declares, expected one of";
+  await eventually("the warning", () => none.stderr.includes(warning), waitMs);
   for (const endless of [agent, none]) {
     endless.kill("SIGTERM");
     assertEquals((await endless.end()).code, 143);

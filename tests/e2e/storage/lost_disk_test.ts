@@ -178,7 +178,7 @@ for (const place of ["box", "boxes", "sandbox"]) {
       careful: { type: "./careful.ts", ...place === "boxes" ? { boxes: [box] } : { box } },
     }));
     const { a, b } = shop;
-    const flags = place === "sandbox" ? ["--plugins", "sandbox"] : [];
+    const flags = place === "sandbox" ? ["--sandbox"] : [];
     await shop.startBoth(...flags);
     assertEquals(await shop.pay("careful", 5), 5);
     await shop.untilPeerKnows("careful");
