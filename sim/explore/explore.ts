@@ -29,18 +29,22 @@ import {
   type Seen,
 } from "./grid_state.ts";
 import { definitionsOf } from "../world/definitions.ts";
+import { isForClient } from "../world/failure.ts";
 import type { WorldOptions } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
 /** How far to explore. */
 export interface ExplorationBounds {
-  /** How many messages may be lost, timers may fire and boxes may crash on a path. */
+  /**
+   * How many messages may be lost, timers may fire and boxes may crash on a path. A client's
+   * timeout may count as a timer: see `Act.spends`.
+   */
   readonly losses: number;
   readonly timers: number;
   readonly crashes: number;
   /**
-   * In how many steps of a path agents may draw a very small or a very large random number; default
-   * 0.
+   * How often on a path agents may draw a very small or a very large random number, or clients an
+   * unusual key or amount; default 0.
    */
   readonly draws?: number;
   /** The most steps on a path. */
@@ -57,8 +61,13 @@ export interface ExplorationBounds {
 export interface Act<S> {
   readonly agent: string;
   readonly lines: readonly string[];
-  /** Lines that repeat the request, typed after `lines`. */
-  readonly again?: readonly string[];
+  /** The bounds towards which the move counts. */
+  readonly spends?: readonly ("timers" | "draws")[];
+  /**
+   * Describes the move if a client makes it only because it has no answer. Such a move does not
+   * count as progress.
+   */
+  readonly impatience?: string;
   /**
    * An external event in place of lines: its description, and the device event that tells the agent
    * of it, if any.
@@ -66,6 +75,23 @@ export interface Act<S> {
   readonly outside?: { readonly what: string; readonly event?: DeviceEvent };
   /** The judge's memory after this move. */
   readonly seen: S;
+}
+
+/** Which moves the bounds still allow on a path. */
+export interface Allowance {
+  readonly timers: boolean;
+  readonly draws: boolean;
+  readonly repeats: boolean;
+}
+
+/** One way to go on from a state, without faults and beyond the bounds. Nothing in it is judged. */
+export interface Trial {
+  /**
+   * Types a line, and returns the steps until nothing is under way; undefined if the grid does not
+   * come to rest.
+   */
+  type(agent: string, line: string): readonly BoxStep[] | undefined;
+  boxes(): readonly BoxState[];
 }
 
 /** A grid to explore, and what must hold in every state of it. `S` is the memory of its `judge`. */
@@ -93,6 +119,8 @@ export interface Subject<S = unknown> {
   readonly bounds: ExplorationBounds;
   /** Smaller bounds to explore first, since a search within them soon ends; default: none. */
   readonly rounds?: readonly Partial<ExplorationBounds>[];
+  /** Whether some of the `acts` count towards the bound `draws`. */
+  readonly hasUnusualActs?: boolean;
   /** Whether the judge looks at all boxes, and not only at the one that has taken a step. */
   readonly looksAtAll?: boolean;
   /** The judge's initial memory. It is part of every explored state, so keep it small. */
@@ -112,9 +140,9 @@ export interface Subject<S = unknown> {
    * Checks liveness in a final state that was reached without losses or crashes. Returns what has
    * failed to happen, or undefined if all is well.
    */
-  missing?(seen: S): string | undefined;
+  missing?(seen: S, beginTrial: () => Trial): string | undefined;
   /** The external moves, such as clients' requests, that are possible with this memory. */
-  acts?(seen: S, boxes: readonly BoxState[]): readonly Act<S>[];
+  acts?(seen: S, boxes: readonly BoxState[], allowance: Allowance): readonly Act<S>[];
 }
 
 export interface Exploration {
@@ -128,7 +156,7 @@ export interface Exploration {
   readonly boxStates: number;
   /** Whether every state within the bounds was visited. */
   readonly complete: boolean;
-  /** Whether agents have drawn random numbers. */
+  /** Whether agents or clients have drawn random numbers. */
   readonly hasDrawn: boolean;
   /** A violation, and the shortest path to it. */
   readonly violation?: { readonly what: string } & Partial<Mismatch> & Counterexample;
@@ -169,6 +197,9 @@ interface Cursor {
 /** The largest budget that fits in an Int32Array. No path is that long. */
 const budgetMax = 2 ** 31 - 1;
 
+/** How many messages may arrive, and how many timers may fire, after a line of a {@linkcode Trial}. */
+const trialMax = { messages: 1000, timers: 20 } as const;
+
 /** How far a search has come. */
 export type ExplorationProgress = Pick<Exploration, "states" | "depth">;
 
@@ -202,6 +233,8 @@ class Explorer {
   readonly #predecessors = [0];
   readonly #transitions = [0];
   #trace: TraceRecorder | undefined;
+  /** The steps of the running trial; undefined outside of one. */
+  #tried: BoxStep[] | undefined;
   /** Whether agents have ever drawn a random number. `#hasDrawn` says so for the latest move. */
   #hasEverDrawn = false;
   #hasDrawn = false;
@@ -231,7 +264,7 @@ class Explorer {
       depth,
       boxStates: this.#boxes.reduce((sum, { states }) => sum + states, 0),
       complete,
-      hasDrawn: this.#hasEverDrawn,
+      hasDrawn: this.#hasEverDrawn || (this.#subject.hasUnusualActs ?? false),
     });
     try {
       this.#begin();
@@ -264,17 +297,18 @@ class Explorer {
     const bounds = this.#bounds;
     cursor.transition = undefined;
     known.read(cursor.state, row);
-    const mayDraw = this.#gridState.left("draws") > 0;
     const moves = this.#moves();
     this.#requireEnd(moves);
+    let mayDraw = false;
     for (let move = 0; move < moves.length; move++) {
       for (let drawMode = 0; drawMode < drawModes.length; drawMode++) {
-        if (drawMode > 0 && (!mayDraw || !this.#hasDrawn)) break;
+        if (drawMode > 0 && !mayDraw) break;
         if (depth >= bounds.depth || known.size >= bounds.states) return false;
         cursor.transition = move * drawModes.length + drawMode;
         this.#hasDrawn = false;
         known.read(cursor.state, row);
         this.#makeMove(at(moves, move), at(drawModes, drawMode));
+        if (drawMode === 0) mayDraw = this.#hasDrawn && this.#gridState.left("draws") > 0;
         if (!known.add(row)) continue;
         this.#predecessors.push(cursor.state);
         this.#transitions.push(cursor.transition);
@@ -325,22 +359,51 @@ class Explorer {
   }
 
   #moves(): readonly Move[] {
-    const choices = choicesOf(this.#gridState, this.#subject.victims, this.#bounds.reorder);
-    const acts = this.#subject.acts?.(this.#gridState.seen.value, this.#gridState.boxes()) ?? [];
+    const gridState = this.#gridState;
+    const choices = choicesOf(gridState, this.#subject.victims, this.#bounds.reorder);
+    const acts = this.#subject.acts?.(gridState.seen.value, gridState.boxes(), {
+      timers: gridState.left("timers") > 0,
+      draws: gridState.left("draws") > 0,
+      repeats: !this.#bounds.once,
+    }) ?? [];
     if (acts.length === 0) return choices;
     return [...acts.map((act) => ({ kind: "act", act } as const)), ...choices];
   }
 
   /** Throws if no move is left although something must still happen. */
   #requireEnd(moves: readonly Move[]): void {
-    const { once, losses, crashes } = this.#bounds;
-    // A request that is never repeated may rightly get no answer.
-    if (once || this.#gridState.left("losses") < Math.min(losses, budgetMax)) return;
-    if (this.#gridState.left("crashes") < Math.min(crashes, budgetMax)) return;
-    if (this.#gridState.boxes().some(({ wakeAt }) => wakeAt !== undefined)) return;
-    if (moves.some(({ kind }) => kind !== "crash")) return;
-    const missing = this.#subject.missing?.(this.#gridState.seen.value);
+    const { losses, crashes } = this.#bounds;
+    const gridState = this.#gridState;
+    if (gridState.left("losses") < Math.min(losses, budgetMax)) return;
+    if (gridState.left("crashes") < Math.min(crashes, budgetMax)) return;
+    const isProgress = (move: Move) =>
+      move.kind === "act" ? move.act.impatience === undefined : move.kind !== "crash";
+    if (moves.some(isProgress)) return;
+    if (gridState.boxes().some(({ wakeAt }) => wakeAt !== undefined)) return;
+    const row = gridState.row.slice();
+    const missing = this.#subject.missing?.(gridState.seen.value, () => {
+      gridState.row.set(row);
+      return { type: (agent, line) => this.#try(agent, line), boxes: () => gridState.boxes() };
+    });
     if (missing !== undefined) throw new Violation(missing);
+  }
+
+  /** See {@linkcode Trial.type}. Messages arrive in order, and before any timer fires. */
+  #try(agent: string, line: string): readonly BoxStep[] | undefined {
+    const gridState = this.#gridState;
+    gridState.row[budgets.timers] = trialMax.timers;
+    const steps = this.#tried = [];
+    try {
+      this.#type(agent, line, "usual");
+      while (steps.length < trialMax.messages) {
+        // The first choice is never a loss.
+        const [next] = choicesOf(gridState, []);
+        if (next === undefined) return gridState.left("timers") > 0 ? steps : undefined;
+        this.#makeMove(next, "usual");
+      }
+    } finally {
+      this.#tried = undefined;
+    }
   }
 
   /** Goes to the state after a move. */
@@ -348,15 +411,7 @@ class Explorer {
     const gridState = this.#gridState;
     if (drawMode !== "usual") gridState.spend("draws");
     if ("link" in move) return this.#deliverOrLose(move, drawMode);
-    if (move.kind === "act") {
-      const { agent, lines, again = [], outside, seen } = move.act;
-      gridState.seen = this.#remember(seen);
-      if (outside !== undefined) this.#giveEvent(agent, outside.what, outside.event, drawMode);
-      for (const line of this.#bounds.once ? lines : [...lines, ...again]) {
-        this.#type(agent, line, drawMode);
-      }
-      return;
-    }
+    if (move.kind === "act") return this.#act(move.act, drawMode);
     const explored = at(this.#boxes, move.box);
     const from = gridState.box(move.box);
     switch (move.kind) {
@@ -382,6 +437,15 @@ class Explorer {
         gridState.spend("timers");
         return this.#apply(move.box, explored.wake(from, gridState.us, drawMode));
     }
+  }
+
+  #act(act: Act<unknown>, drawMode: DrawMode): void {
+    const { agent, lines, spends = [], impatience, outside, seen } = act;
+    for (const budget of spends) this.#gridState.spend(budget);
+    this.#gridState.seen = this.#remember(seen);
+    if (impatience !== undefined) this.#trace?.lines.push(impatience);
+    if (outside !== undefined) this.#giveEvent(agent, outside.what, outside.event, drawMode);
+    for (const line of lines) this.#type(agent, line, drawMode);
   }
 
   /** A message arrives or is lost. */
@@ -415,6 +479,7 @@ class Explorer {
     this.#trace?.step(step, sends.map(({ link }) => link));
     for (const { link, packet } of sends) gridState.post(link, packet);
     gridState.setBox(box, step.to);
+    if (this.#tried !== undefined) return void this.#tried.push(step);
     const { seen } = gridState;
     const key = this.#subject.looksAtAll
       ? `${seen.id} ${gridState.boxes().map(({ id }) => id)}`
@@ -435,7 +500,7 @@ class Explorer {
     const violated = (what: string, mismatch?: Mismatch): never => {
       throw new Violation(what, mismatch);
     };
-    const [fault] = step.faults;
+    const fault = step.faults.find((each) => !isForClient(each, this.#subject.grid));
     if (fault !== undefined) violated(`${fault.agent} faults: ${messageOf(fault.error)}`);
     return this.#remember(this.#subject.judge(seen.value, step, violated, this.#gridState.boxes()));
   }

@@ -1,15 +1,17 @@
-// Makes a subject for exploration from a grid file and a few fixed client requests. The search
+// Makes a subject for exploration from a grid file and a few client requests. The search
 // tries every order in which messages arrive or are lost, timers fire and boxes crash. The grid's
 // model must explain the answers on each path, and its invariants must hold in each state.
 
-import { noEffect } from "../workload/template.ts";
 import { asNew } from "../../agents/new_group.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
-import { copyData, type Json } from "../../core/data/data.ts";
+import { copyData } from "../../core/data/data.ts";
 import { agentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
-import type { Act, Subject } from "./explore.ts";
-import type { BoxState, BoxStep } from "./state.ts";
+import { mapValues } from "../../core/data/record.ts";
+import { type Calls, ExploredClients, printedIn } from "./clients.ts";
+import { describeDeadlock } from "./deadlock.ts";
+import type { Subject } from "./explore.ts";
+import type { BoxState } from "./state.ts";
 import {
   exposureOf,
   type GridSimulation,
@@ -23,54 +25,42 @@ import type { Call } from "../checker/history.ts";
 import { InvariantWatch, type Watched } from "../checks/invariant.ts";
 import { checkLinearizable } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import type { Asked } from "../workload/workload.ts";
+import type { Sizes } from "../search/scenario.ts";
+import type { Workload } from "../workload/workload.ts";
 import { ownAgentsOf, requireStandIns } from "../world/devices/activities.ts";
 import { attemptsAfter, firstOutside, nextAttempts, type Outside, portsIn } from "./activities.ts";
 import { typesIn } from "../world/definitions.ts";
 
-interface SeenCall {
-  /**
-   * How many calls of each client had ended when this call began, which gives the order of the
-   * calls.
-   */
-  readonly since: readonly number[];
-  /** Whether the call's client has an answer, needs none, or has crashed. */
-  readonly ended: boolean;
-  /** The index of this call's request among the script's alternatives. */
-  readonly choice: number;
-  readonly result?: Json;
-}
-
 /** What the judge remembers. */
 interface GridSeen {
-  /** The calls of each client so far. */
-  readonly calls: readonly (readonly SeenCall[])[];
+  readonly calls: Calls;
   readonly memories: readonly unknown[];
   /** What each agent has printed; empty unless there are invariants, which may ask for it. */
   readonly printed: Readonly<Record<string, readonly string[]>>;
   readonly outside: Outside;
 }
 
-/** By client and turn, the alternative requests. The search tries each of them. */
-type Script = readonly (readonly (readonly Asked[])[])[];
-
-/** The box of each client. */
-type ClientBoxes = readonly (string | undefined)[];
-
 /** How many clients there are, and how many requests each makes. */
 export interface ScriptSizes {
-  readonly clients: number;
-  readonly requests: number;
+  /** Default: 2, or 1 if the workload never has more. */
+  readonly clients?: number | undefined;
+  /** Default: 2. */
+  readonly requests?: number | undefined;
 }
 
-const noFaults = { losses: 0, timers: 0, crashes: 0 };
+/** A subject that is made from a grid file. */
+export interface GridSubject extends Subject<GridSeen> {
+  readonly clients: ExploredClients;
+}
+
+export const noFaults = { losses: 0, timers: 0, crashes: 0 } as const;
 
 /**
  * Makes the subject to explore from a grid file with a "simulation".
  *
  * @throws {TypeError} if the grid cannot be explored.
  */
-export function gridSubject(parts: GridSimulation, { clients, requests }: ScriptSizes): Subject {
+export function gridSubject(parts: GridSimulation, given: ScriptSizes): GridSubject {
   const { name, grid: own, definitions, simulation: { faults, doc = "" } } = parts;
   const workload = workloadOf(parts);
   const refuse = (why: string): never => {
@@ -78,19 +68,14 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
   };
   const caller = Object.values(parts.standIns ?? {}).find(({ callsBack }) => callsBack);
   if (caller) refuse(`stand-in ${caller.name} calls back, which only ovid sim plays`);
-  const sizes = { clients, requests, keys: 1 };
   if (workload.asks === undefined) {
-    refuse(
+    return refuse(
       parts.workload === undefined
         ? 'it has no written requests, expected a "simulation" with a "workload" of the type mail or terminal'
         : "its workload is a module without `asks`, expected one that has it",
     );
   }
-  const script: Script = Array.from(
-    { length: clients },
-    (_, client) =>
-      Array.from({ length: requests }, (_, turn) => workload.asks?.(client, turn, sizes) ?? []),
-  );
+  const sizes = sizesOf(workload, given, refuse);
   const several = [...own.agents.values()].find(({ type }) => roleOf(type) === "executor");
   if (several !== undefined) {
     refuse(`${several.attrs.name} has "boxes", expected agents on one box each`);
@@ -100,11 +85,12 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
   const laterGrid = withAskers(own, workload, sizes);
   const grid = withAskers(asNew(own, definitions), workload, sizes);
   const { victims = [] } = exposureOf(parts);
-  const clientBoxes = script.map(([first = []]) => {
-    const [asked] = first;
-    return asked && grid.agents.get(agentId(asked.agent))?.box;
-  });
-  const { bounds, rounds } = boundsOf(faults.spares, victims, script);
+  const clients = new ExploredClients(workload.asks.bind(workload), sizes, grid);
+  const requests = clients.noCalls.flatMap((_, client) =>
+    Array.from({ length: sizes.requests }, (_, turn) => clients.choices(client, turn, turn + 1))
+  ).flat();
+  const repeats = requests.some(({ conduct }) => conduct.repetitions.length > 0);
+  const { bounds, rounds } = boundsOf(faults.spares, victims, repeats);
   // Only `always` is called here, so a memory that `onRequest` or `onChange` fills would mislead it.
   const kept = parts.invariants.filter(({ invariant: { always, agent, memory } }) =>
     always !== undefined && (agent === undefined || memory === undefined)
@@ -122,28 +108,47 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
     lines: [],
     bounds,
     rounds,
+    clients,
+    hasUnusualActs: requests.some(({ isUnusual }) => isUnusual),
     looksAtAll: kept.length > 0,
     seen: {
-      calls: script.map(() => []),
+      calls: clients.noCalls,
       memories: kept.map(({ invariant }) => invariant.memory?.() ?? null),
       printed: {},
       outside: firstOutside(standIns),
     },
-    judge: gridJudge(parts, script, clientBoxes, kept),
-    missing: ({ calls }) => describeUnanswered(script, calls),
-    acts: (seen, boxes) => [
-      ...nextRequests(script, clientBoxes, seen, boxes),
+    judge: gridJudge(parts, clients, kept),
+    missing: ({ calls, outside }, beginTrial) =>
+      describeDeadlock({ clients, calls, outside: outside.states, beginTrial }),
+    acts: (seen, boxes, allowance) => [
+      ...clients.moves(seen.calls, boxes, allowance)
+        .map((act) => ({ ...act, seen: { ...seen, calls: act.seen } })),
       ...nextAttempts(seen.outside, standIns, faults.spares, portsIn(grid, definitions, boxes))
         .map((act) => ({ ...act, seen: { ...seen, outside: act.seen } })),
     ],
-  } satisfies Subject<GridSeen> as Subject;
+  };
+}
+
+/** The sizes of an exploration. Those that only a workload module knows have their minimum. */
+function sizesOf(
+  { sizes }: Workload,
+  given: ScriptSizes,
+  refuse: (why: string) => never,
+): Sizes<"clients" | "requests" | "keys"> {
+  const [, clientsMax = Infinity] = sizes.clients ?? [];
+  const { clients = Math.min(2, clientsMax), requests = 2 } = given;
+  if (clients > clientsMax) {
+    refuse(`${clients} clients are asked for, expected at most ${clientsMax}, as in its workload`);
+  }
+  // `requests` has no such limit: a simulated client also makes more than its share.
+  return { keys: 1, ...mapValues(sizes, ([least]) => least), clients, requests };
 }
 
 /** The bounds of the search, and the smaller ones to search within first. */
 function boundsOf(
   spares: readonly FaultKind[],
   victims: readonly string[],
-  script: Script,
+  repeats: boolean,
 ): Required<Pick<Subject, "bounds" | "rounds">> {
   const losses = spares.includes("loss") ? 0 : 1;
   const crashes = spares.includes("kill") || victims.length === 0 ? 0 : 1;
@@ -153,14 +158,15 @@ function boundsOf(
     ...losses === 0 ? [] : [{ ...noFaults, losses }],
     ...crashes === 0 ? [] : [{ ...noFaults, crashes }],
   ];
-  const repeats = script.flat(2).some(({ again = [] }) => again.length > 0);
+  const timers = { ...noFaults, timers: 3 };
   return {
     bounds: { losses, timers: 2, crashes, depth: 100, states: 500_000 },
     rounds: [
       // Repeated requests multiply the states, and most failures need none.
       ...repeats ? simple.map((bounds) => ({ ...bounds, once: true })) : [],
       ...simple,
-      { ...noFaults, timers: 3 },
+      ...repeats ? [{ ...timers, once: true }] : [],
+      timers,
       { ...noFaults, crashes, draws: 1 },
     ],
   };
@@ -169,16 +175,15 @@ function boundsOf(
 /** Judges each step by the grid's model, and by the invariants in `kept`. */
 function gridJudge(
   parts: GridSimulation,
-  script: Script,
-  clientBoxes: ClientBoxes,
+  clients: ExploredClients,
   kept: GridSimulation["invariants"],
 ): Subject<GridSeen>["judge"] {
   const { grid: own, definitions } = parts;
   const model = modelOf(parts);
   return (seen, step, violated, boxes = []) => {
-    const calls = callsAfter(script, clientBoxes, seen.calls, step);
+    const calls = clients.after(seen.calls, step, violated);
     if (model !== undefined && calls !== seen.calls) {
-      const problem = validateHistory(historyOf(script, calls), model);
+      const problem = validateHistory(clients.historyOf(calls), model);
       if (problem !== undefined) violated(...problem);
     }
     const outside = attemptsAfter(seen.outside, step);
@@ -217,95 +222,6 @@ function validateHistory(
   const wrong = findWrongAnswer(history, model, clash);
   const what = ["No order of these calls gives these answers:", ...lines].join("\n");
   return wrong === undefined ? [what] : [what, { expected: wrong.expected, seen: wrong.seen }];
-}
-
-/** Updates the calls after a box's step, which may have answered some or crashed their clients. */
-function callsAfter(
-  script: Script,
-  clientBoxes: ClientBoxes,
-  before: GridSeen["calls"],
-  step: BoxStep,
-): GridSeen["calls"] {
-  const { box, up } = step.to;
-  let calls = before;
-  for (const [client, own] of before.entries()) {
-    if (clientBoxes[client] !== box) continue;
-    const last = own.at(-1);
-    const asked = last && script[client]?.[own.length - 1]?.[last.choice];
-    if (asked === undefined || last?.ended !== false) continue;
-    const printed = printedIn(step).filter(({ agent }) => agent === asked.agent);
-    const result = printed.map(({ text }) => asked.resultOf?.(text)).find((each) =>
-      each !== undefined
-    );
-    if (up && result === undefined) continue;
-    const end = { ...last, ended: true, ...result === undefined ? {} : { result } };
-    calls = calls.with(client, own.with(-1, end));
-  }
-  return calls;
-}
-
-/** The first call that still waits for its answer; undefined if none does. */
-function describeUnanswered(script: Script, calls: GridSeen["calls"]): string | undefined {
-  for (const [client, own] of calls.entries()) {
-    const last = own.at(-1);
-    if (last === undefined || last.ended) continue;
-    const { operation } = script[client]?.[own.length - 1]?.[last.choice] ?? {};
-    return `client${client + 1} gets no answer to ${
-      JSON.stringify(operation)
-    }, and nothing is under way`;
-  }
-}
-
-/** What each client may ask next, if its box is up and its last call has ended. */
-function nextRequests(
-  script: Script,
-  clientBoxes: ClientBoxes,
-  { calls, ...seen }: GridSeen,
-  boxes: readonly BoxState[],
-): Act<GridSeen>[] {
-  return script.flatMap((own, client) => {
-    const told = calls[client] ?? [];
-    const next = own[told.length] ?? [];
-    const isUp = boxes.some(({ box, up }) => up && box === clientBoxes[client]);
-    if (!isUp || told.some(({ ended }) => !ended)) return [];
-    const since = calls.map((all) => all.filter(({ ended }) => ended).length);
-    return next.map((asked, choice) => {
-      const begun = { since, choice, ended: asked.operation === undefined };
-      return { ...asked, seen: { ...seen, calls: calls.with(client, [...told, begun]) } };
-    });
-  });
-}
-
-function printedIn({ outputs }: BoxStep): { agent: string; text: string }[] {
-  return outputs.flatMap(({ agent, output }) =>
-    output.device === "terminal" && output.output.type === "print"
-      ? [{ agent, text: output.output.text }]
-      : []
-  );
-}
-
-/** Turns the calls into a history, with made-up times that keep their order. */
-function historyOf(script: Script, calls: GridSeen["calls"]): Call[] {
-  const all = calls.flat();
-  const sumOf = ({ since }: SeenCall) => since.reduce((sum, count) => sum + count, 0);
-  return calls.flatMap((own, client) =>
-    own.flatMap((told, turn): Call[] => {
-      const asked = script[client]?.[turn]?.[told.choice];
-      if (asked?.operation === undefined || asked.isJudged === false) return [];
-      const { operation, lines, again = [] } = asked;
-      // An aborted request has had no effect, but another copy of it may have one.
-      if (told.result === noEffect && lines.length + again.length === 1) return [];
-      const result = told.result === noEffect ? undefined : told.result;
-      const later = all.filter(({ since }) => (since[client] ?? 0) > turn).map(sumOf);
-      return [{
-        client: `client${client + 1}`,
-        operation,
-        result,
-        invokeUs: 2 * sumOf(told) + 1,
-        returnUs: result === undefined ? undefined : 2 * Math.min(all.length + 1, ...later),
-      }];
-    })
-  );
 }
 
 /** Presents the states of all boxes as the world that invariants read. */

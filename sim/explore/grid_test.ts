@@ -1,12 +1,13 @@
 // Grids with a "simulation", explored: the shortest ways to known faults, and nothing else.
 
-import { assertEquals, assertLess, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertLess, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { explore } from "../../tests/rigs/explore.ts";
-import { gridSubject } from "./grid.ts";
+import { gridSubject, noFaults } from "./grid.ts";
 import { defineInvariant, type Invariant } from "../checks/invariant.ts";
+import { defineWorkload } from "../workload/workload.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 
 /** A counter. The ids of requests that it has counted are on its disk, or only in its memory. */
@@ -37,12 +38,7 @@ function counterOf(remembers: "disk" | "memory"): AgentDefinition {
   });
 }
 
-function subjectOf(
-  definition: AgentDefinition,
-  invariant?: Invariant,
-  workload: object = {},
-  requests = 1,
-) {
+function partsOf(definition: AgentDefinition, invariant?: Invariant, workload: object = {}) {
   const simulation = simulationSchema.parse({
     workload: {
       type: "mail",
@@ -57,13 +53,22 @@ function subjectOf(
     },
     model: "counter",
   });
-  return gridSubject({
+  return {
     name: "counting",
     grid: plainGrid({ counter: { type: "counter", box: "b1" } }),
     definitions: new Map([["counter", definition]]),
     simulation,
     invariants: invariant === undefined ? [] : [{ name: "it", invariant }],
-  }, { clients: 1, requests });
+  };
+}
+
+function subjectOf(
+  definition: AgentDefinition,
+  invariant?: Invariant,
+  workload: object = {},
+  requests = 1,
+) {
+  return gridSubject(partsOf(definition, invariant, workload), { clients: 1, requests });
 }
 
 Deno.test("gridSubject(): a wrong answer is shown with the calls that do not explain it", () => {
@@ -107,10 +112,10 @@ Deno.test("gridSubject(): a request that is repeated after a crash counts twice,
   const { violation } = explore(subjectOf(counterOf("memory")), bounds);
   const call = '  client1  {"kind":"add","amount":1}  {"kind":"total","total":2}';
   assertEquals(violation?.what, `No order of these calls gives these answers:\n${call}`);
-  assertEquals(violation?.events.at(-1)?.atUs, 7000);
-  // It is typed, and counted; the answer is lost, or the box is down; the second copy is counted
-  // and answered.
-  assertEquals(violation?.steps, 7);
+  assertEquals(violation?.events.at(-1)?.atUs, 8000);
+  // It is typed, and counted; the answer is lost, or the box is down; a second copy is sent,
+  // counted and answered.
+  assertEquals(violation?.steps, 8);
   const others = [
     explore(subjectOf(counterOf("memory")), { ...bounds, crashes: 0 }),
     explore(subjectOf(counterOf("disk")), bounds),
@@ -147,8 +152,8 @@ Deno.test("gridSubject(): a client must not wait when nothing can happen any mor
     violation?.what,
     'client1 gets no answer to {"kind":"add","amount":1}, and nothing is under way',
   );
-  // It is typed, and both copies arrive.
-  assertEquals(violation?.steps, 3);
+  // It is typed, and it arrives.
+  assertEquals(violation?.steps, 2);
   const isWell = explore(subjectOf(counterOf("disk")), { losses: 2, timers: 0, crashes: 0 });
   assertEquals([isWell.complete, isWell.violation], [true, undefined]);
 });
@@ -176,8 +181,101 @@ Deno.test("gridSubject(): the first rounds leave out repeated requests, which mu
   const [alone, repeated] = [first, again].map((round) => explore(subject, { ...round }));
   assertEquals([alone?.complete, repeated?.complete], [true, true]);
   assertLess(alone?.states ?? Infinity, repeated?.states ?? 0);
-  const silent = subjectOf({ ...counterOf("disk"), on: { add: () => {} } });
-  // Its client would ask again, so only a later round may call this a failure.
-  const found = (silent.rounds ?? []).map((round) => explore(silent, round).violation?.steps);
-  assertEquals(found.slice(0, 5), [undefined, undefined, undefined, undefined, 3]);
+});
+
+const protocol = {
+  add: z.object({ id: z.int(), amount: z.int(), key: z.string().optional() }),
+  total: z.object({ id: z.int(), total: z.int() }),
+};
+
+/** The failure that an exploration finds, or whether it is complete. */
+function verdictOf(...given: Parameters<typeof explore>): string | boolean {
+  const { violation, complete } = explore(...given);
+  return violation?.what ?? complete;
+}
+
+Deno.test("gridSubject(): a client that repeats or gives up is not stuck at a dropped request", () => {
+  const drowsy = defineAgent({
+    type: "counter",
+    protocol,
+    init: () => ({ isAwake: false }),
+    on: {
+      add(state, { id }, ctx) {
+        if (state.isAwake) ctx.reply({ type: "total", id, total: 1 });
+        state.isAwake = true;
+      },
+    },
+  });
+  for (const retryMs of [50, undefined]) {
+    assertEquals(verdictOf(subjectOf(drowsy, undefined, { retryMs }), noFaults), true);
+  }
+});
+
+Deno.test("gridSubject(): a declared request may wait if its agent keeps it, or mayWait lists it", () => {
+  const waiting = (keeps: boolean) =>
+    defineAgent({
+      type: "counter",
+      protocol,
+      strict: false,
+      requests: { add: "total" },
+      init: () => ({ kept: [] as unknown[] }),
+      on: { add: (state, _add, ctx) => void (keeps && state.kept.push(ctx.request)) },
+    });
+  assertEquals(verdictOf(subjectOf(waiting(true)), noFaults), true);
+  assertEquals(
+    verdictOf(subjectOf(waiting(false), undefined, { mayWait: ["add"] }), noFaults),
+    true,
+  );
+  assertMatch(String(verdictOf(subjectOf(waiting(false)), noFaults)), /gets no answer/);
+});
+
+Deno.test("gridSubject(): a client does not repeat a request that it has given up", () => {
+  const forgetful = subjectOf(counterOf("memory"), undefined, { retryMs: 50, patienceMs: 49 });
+  assertEquals(verdictOf(forgetful, oneCrash), true);
+});
+
+Deno.test("gridSubject(): another key or amount counts as a draw, unless every run has that key", () => {
+  const picky = (isBad: (add: { amount: number; key?: string | undefined }) => boolean) =>
+    defineAgent({
+      type: "counter",
+      protocol,
+      on: {
+        add(_state, add, ctx) {
+          ctx.reply({ type: "total", id: add.id, total: isBad(add) ? -1 : add.amount });
+        },
+      },
+    });
+  const messages = [{
+    message: { type: "add", id: "{id}", amount: "{amount}", key: "{key}" },
+    operation: { kind: "add", amount: "{amount}" },
+    answers: { total: { kind: "total", total: "{reply.total}" } },
+  }];
+  const foundWith = (definition: AgentDefinition, keys: number[]) =>
+    [0, 1].map((draws) =>
+      verdictOf(subjectOf(definition, undefined, { messages, keys }), { ...noFaults, draws }) !==
+        true
+    );
+  const secondKey = picky(({ key }) => key === "key2");
+  assertEquals(foundWith(secondKey, [1, 1]), [false, false]);
+  assertEquals(foundWith(secondKey, [1, 2]), [false, true]);
+  assertEquals(foundWith(secondKey, [2, 2]), [true, true]);
+  for (const bad of [1, 9]) assert(foundWith(picky(({ amount }) => amount === bad), [1, 1])[1]);
+});
+
+Deno.test("gridSubject(): there are no more clients than the workload has", () => {
+  const single = partsOf(counterOf("disk"), undefined, { clients: [1, 1] });
+  assertEquals(gridSubject(single, {}).seen.calls.length, 1);
+  assertEquals(gridSubject(partsOf(counterOf("disk")), {}).seen.calls.length, 2);
+  assertThrows(() => gridSubject(single, { clients: 2 }), TypeError, "expected at most 1");
+});
+
+Deno.test("gridSubject(): a module's own sizes have their minimum", () => {
+  const given: unknown[] = [];
+  const workload = defineWorkload({
+    sizes: { rounds: [3, 9] },
+    asks: (_client, _turn, sizes) => (given.push(sizes.rounds), []),
+    play: () => ({ committed: () => 0, done: () => true }),
+  });
+  gridSubject({ ...partsOf(counterOf("disk")), workload }, { clients: 1, requests: 1 });
+  assertEquals(given, [3]);
 });

@@ -20,6 +20,7 @@ import { isCheckNote } from "../../core/host/work_rules.ts";
 import { dueTimer, workTimer } from "../../core/host/work/work.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
+import { isForClient } from "../world/failure.ts";
 import { Interner } from "./numbered.ts";
 
 /** An input to a running box. For `timer`, the box's clock advances until the next timer is due. */
@@ -317,26 +318,37 @@ class Run {
     return encodeData([life, now, timers, this.agents(), [...this.images.keys()]]);
   }
 
-  /** Runs the host until it is idle. */
+  /**
+   * Runs the host until it is idle. An agent that has thrown for a client's message restarts from
+   * the disk at once.
+   */
   #runUntilIdle(first: Batch): Omit<BoxStep, "id" | "to"> {
-    const batches = [first];
+    const batches: Batch[] = [];
     // Due work continues by a timer with no delay. Fire that timer at once, since it is no choice
     // of the search.
     const hasDueWork = () => {
       const { name, at = Infinity } = this.host.nextTimer ?? {};
       return (name === workTimer || name === dueTimer) && at <= this.now;
     };
-    for (let last = first; last.busy || hasDueWork(); batches.push(last)) {
+    const faulted: AgentId[] = [];
+    for (let last = first;;) {
+      batches.push(last);
+      for (const { agent, record } of last.appends) {
+        this.images.set(agent, { records: [...this.images.get(agent)?.records ?? [], record] });
+      }
+      // Any other fault ends the search.
+      const allowed = last.faults.filter((fault) => isForClient(fault, this.host.grid));
+      faulted.push(...allowed.map(({ agent }) => agent));
+      const agent = faulted.shift();
+      if (agent === undefined && !last.busy && !hasDueWork()) break;
       assert(batches.length < stepsMax, `${this.host.box} comes to rest`);
-      last = this.host.step(this.now, []);
+      last = agent === undefined
+        ? this.host.step(this.now, [])
+        : this.host.revive(this.now, agent, this.images.get(agent));
     }
     this.wakeAt = batches.at(-1)?.wakeAt;
-    const appends = batches.flatMap((batch) => batch.appends);
-    for (const { agent, record } of appends) {
-      this.images.set(agent, { records: [...this.images.get(agent)?.records ?? [], record] });
-    }
     return {
-      appends,
+      appends: batches.flatMap((batch) => batch.appends),
       sends: batches.flatMap((batch) => batch.sends),
       outputs: batches.flatMap((batch) => batch.outputs),
       notes: batches.flatMap((batch) => batch.notes).filter(({ event }) => !isCheckNote(event)),

@@ -121,9 +121,8 @@ export class OpenRequests {
 
   /** Whether a request has neither an answer nor a reason to wait. */
   isOwed(request: OpenRequest): boolean {
-    const name = nameOf(request);
-    return this.#open.has(name) && !this.#mayWait.includes(request.message.type) &&
-      !(this.#kept ??= keptCallers(this.#stage.world)).has(name);
+    return this.#open.has(nameOf(request)) &&
+      !isExcused(request, this.#mayWait, () => this.#kept ??= keptCallers(this.#stage.world));
   }
 
   /** The oldest request that is owed an answer. */
@@ -132,7 +131,21 @@ export class OpenRequests {
   }
 }
 
-const nameOf = ({ asker, number }: OpenRequest) => `${asker} ${number}`;
+const nameOf = ({ asker, number }: Pick<OpenRequest, "asker" | "number">) => `${asker} ${number}`;
+
+/**
+ * Whether a declared request may stay unanswered.
+ *
+ * @param mayWait The types that need no answer.
+ * @param kept Returns the result of {@linkcode callersKeptIn}.
+ */
+export function isExcused(
+  request: Pick<OpenRequest, "asker" | "number" | "message">,
+  mayWait: readonly string[],
+  kept: () => ReadonlySet<string>,
+): boolean {
+  return mayWait.includes(request.message.type) || kept().has(nameOf(request));
+}
 
 function describeOwed(request: OpenRequest | undefined): string | undefined {
   if (request === undefined) return undefined;
@@ -142,11 +155,23 @@ function describeOwed(request: OpenRequest | undefined): string | undefined {
   } has neither pending work for it nor its ctx.request`;
 }
 
-/** The requests that an agent could still answer, by asker and number. */
 function keptCallers(world: World): Set<string> {
-  const parts = new Set<unknown>(world.activities.states.values());
-  for (const entry of world.grid.agents.values()) {
-    const state = runningAt(world, entry)?.state;
+  const states = [...world.grid.agents.values()].map((entry) => runningAt(world, entry)?.state);
+  return callersKeptIn(states, world.activities.states.values());
+}
+
+/**
+ * The requests that an agent could still answer, by asker and number.
+ *
+ * @param states The states of the agents; undefined for one that does not run.
+ * @param outside The states of the stand-ins.
+ */
+export function callersKeptIn(
+  states: Iterable<object | undefined>,
+  outside: Iterable<unknown>,
+): Set<string> {
+  const parts = new Set<unknown>(outside);
+  for (const state of states) {
     if (state === undefined) continue;
     parts.add(state).add(fieldsOf(state).durable).add([...workIn(ledgerOf(state))]);
   }

@@ -40,9 +40,43 @@ export function spreadOverShards(holes: Map<string, Json>): void {
   for (const hole of ["key", "otherKey"]) if (holes.get(hole) === "key2") holes.set(hole, "key3");
 }
 
-/** The placeholder values of one request of an exploration. They depend only on the arguments. */
-export function fixedHoles(number: number, keys: number): Map<string, Json> {
-  return drawHoles(seededRandom(BigInt(number)), keys, number + 1);
+/** How many keys an exploration uses at most, and how many of them count as usual. */
+const exploredKeys = { all: 3, usual: 2 } as const;
+
+/** The place of a request in an exploration. */
+export interface ExploredPlace {
+  /** The workload's range for the number of keys. */
+  readonly keys: readonly [least: number, most: number];
+  /** Selects the usual {amount}. */
+  readonly seed: number;
+  /** Counts the requests of all clients from 1. */
+  readonly number: number;
+}
+
+/**
+ * What `drawHoles` can draw for a request, without draws that fill `template` alike. To try all of
+ * them for each request would multiply the states, so only some are usual: one amount, with the
+ * first keys that every run has.
+ */
+export function exploredHoles(
+  template: unknown,
+  { keys: [least, most], seed, number }: ExploredPlace,
+): { holes: Holes; isUnusual: boolean }[] {
+  const upTo = (last: number, first = 1) =>
+    Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  const draw = (keys: number, keyMax: number) =>
+    upTo(Math.min(keys, keyMax))
+      .map((key) => drawHoles(seededRandom(BigInt(seed)), keys, number, key));
+  const usual = draw(least, exploredKeys.usual);
+  const others = upTo(Math.max(least, Math.min(most, exploredKeys.all)), least)
+    .flatMap((keys) => draw(keys, exploredKeys.all))
+    .flatMap((holes) => upTo(amountMax).map((amount) => new Map(holes).set("amount", amount)));
+  const distinct = new Map<string, { holes: Holes; isUnusual: boolean }>();
+  for (const [index, holes] of [...usual, ...others].entries()) {
+    const isUnusual = index >= usual.length;
+    distinct.getOrInsert(JSON.stringify(fill(template, holes)), { holes, isUnusual });
+  }
+  return [...distinct.values()];
 }
 
 /**

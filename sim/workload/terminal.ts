@@ -14,8 +14,8 @@ import {
   answersOf,
   type AnswerTemplates,
   drawHoles,
+  exploredHoles,
   fill,
-  fixedHoles,
   type Holes,
   match,
   noEffect,
@@ -52,15 +52,19 @@ export function terminalWorkload(
   const earlyLines = transition?.lines.map(lineOf) ?? lines;
   return {
     sizes: { clients: [1, agents.length], requests, keys },
-    asks(client, turn, { requests, keys }) {
-      const holes = fixedHoles(client * requests + turn, keys);
+    asks(client, turn, { requests }, number) {
+      const place = { keys, seed: client * requests + turn, number };
       const agent = agents[client];
-      return agent === undefined ? [] : lines.map((line) => ({
-        agent,
-        lines: [String(fill(line.line, holes))],
-        operation: operationOf({ line, holes }),
-        resultOf: (printed) => resultIn({ line, holes }, printed),
-      }));
+      if (agent === undefined) return [];
+      return lines.flatMap((line) =>
+        exploredHoles([line.line, line.operation], place).map(({ holes, isUnusual }) => ({
+          agent,
+          lines: [String(fill(line.line, holes))],
+          operation: operationOf({ line, holes }),
+          resultOf: (printed: string) => resultIn({ line, holes }, printed),
+          isUnusual,
+        }))
+      );
     },
     play(stage) {
       const { random, sizes } = stage;

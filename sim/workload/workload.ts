@@ -29,6 +29,51 @@ export interface Asked {
    * The result that a printed line stands for; undefined if the line does not answer this request.
    */
   resultOf?(printed: string): Json | undefined;
+  /**
+   * Whether the request has an unusual key or amount, and so counts towards the bound `draws`.
+   *
+   * @internal
+   */
+  readonly isUnusual?: boolean;
+  /**
+   * Replaces `again` and `resultOf`.
+   *
+   * @internal
+   */
+  readonly conduct?: Conduct;
+}
+
+/**
+ * How a call ends. With `unknown` it may take effect at any time, or never.
+ *
+ * @internal
+ */
+export type CallOutcome =
+  | { readonly kind: "answered"; readonly result: Json }
+  | { readonly kind: "noEffect" }
+  | { readonly kind: "unknown" }
+  | { readonly kind: "violation"; readonly what: string };
+
+/**
+ * What an explored client does while it waits for the answer to a request.
+ *
+ * @internal
+ */
+export interface Conduct {
+  /** The ways to repeat the request, each as the lines to type. */
+  readonly repetitions: readonly (readonly string[])[];
+  /** Whether the answer is still needed once the client gives up; undefined if it never does. */
+  readonly afterGivingUp?: "awaits" | "forgets";
+  /**
+   * How a printed line ends the call; undefined if it does not. `isLate` says that the client has
+   * given up.
+   */
+  outcomeOf(
+    printed: string,
+    call: { readonly copies: number; readonly isLate: boolean },
+  ): CallOutcome | undefined;
+  /** Whether the request may stay unanswered, given the callers that agents have stored. */
+  isExcused?(kept: () => ReadonlySet<string>): boolean;
 }
 
 /** What clients ask of a grid. Give it to {@linkcode defineWorkload}. */
@@ -46,9 +91,10 @@ export interface Workload<S extends string = string> {
   readonly sometimes?: Scenario["sometimes"];
   /**
    * The requests that a client may make next; an exploration tries each. `client` and `turn` count
-   * from 0. Without this function the grid cannot be explored.
+   * from 0, and `number` counts the requests of all clients from 1. Without this function the grid
+   * cannot be explored.
    */
-  asks?(client: number, turn: number, sizes: Sizes<S>): readonly Asked[];
+  asks?(client: number, turn: number, sizes: Sizes<S>, number: number): readonly Asked[];
   /** Begins the workload of one run. The world has started, and no time has passed. */
   play(stage: Stage<S>): Play;
 }
