@@ -10,7 +10,7 @@ import {
 } from "../../sim/explore/explore.ts";
 import { subjects } from "../../sim/scenarios/registry.ts";
 import { simulationLimits } from "../../core/config/simulation.ts";
-import { gridSubject } from "../../sim/explore/grid.ts";
+import { gridSubject, noFaults } from "../../sim/explore/grid.ts";
 import {
   type Command,
   exitCodes,
@@ -49,8 +49,10 @@ and boxes crash and start again. Time stands still until a timer fires, and appe
 No state is explored twice. It prints the shortest way to a failure, step by step.
 
 GRID is a grid file with a "simulation": a few clients make the requests of its workload, and its model and invariants
-must hold on every way. Without flags for faults, it is first explored without any, and then with one of each kind.
-SCENARIO is one of these, with what each explores by default:
+must hold on every way. Without flags for faults, it is explored with no fault, then with each kind, and then with all.
+With such flags, it has only the faults that they name: \`--crashes 1\` loses no message and fires no timer.
+
+SCENARIO is one of these. Each flag replaces one of its defaults, and the others stay:
 
 ${subjectList.join("\n")}
 
@@ -58,12 +60,14 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
   words: [...subjects.keys()],
   operands: [1, 1],
   flags: {
-    "--clients N": "How many clients use a grid file (default 2)",
+    "--clients N": "How many clients use a grid file (default 2, or 1 if its workload has no more)",
     "--requests N": "How many requests each of them makes (default 2)",
     "--losses N": "Lose up to N messages",
-    "--timers N": "Fire up to N timers",
+    "--timers N":
+      "Fire up to N timers; a client that gives up, or sends a third copy, counts as one",
     "--crashes N": "Crash boxes up to N times",
-    "--draws N": "Let agents draw a very small or very large random number up to N times",
+    "--draws N":
+      "Let agents draw an extreme random number, or clients another key or amount, up to N times",
     "--reorder": "Allow messages between two boxes to overtake each other",
     "--depth N": "Stop N steps from the start",
     "--states N": "Stop after N states",
@@ -84,11 +88,14 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
     const hasFaultFlags =
       givenFlags(call, ["losses", "timers", "crashes", "draws", "reorder"]).length > 0;
     const rounds = [...hasFaultFlags ? [] : subject.rounds ?? [], {}];
+    const defaults = hasFaultFlags && isGridFile(name)
+      ? { ...subject.bounds, ...noFaults }
+      : subject.bounds;
     const interruption = new InterruptListener();
     let hasDrawn = false;
     for (const [index, round] of rounds.entries()) {
       if (round.draws !== undefined && !hasDrawn) continue;
-      const bounds = { ...readBounds(subject, call), ...round };
+      const bounds = { ...readBounds(defaults, call), ...round };
       const progress = new ProgressLine();
       const found = await search(subject, bounds, progress, interruption);
       const { violation } = found;
@@ -143,15 +150,15 @@ async function search(
   }
 }
 
+const isGridFile = (name: string): boolean => name.endsWith(".json");
+
 /** @throws {UsageError} if there is no such scenario, or a grid cannot be explored. */
 async function findSubject(name: string, call: ParsedArguments): Promise<Subject> {
   const clients = call.integer("clients", 1, simulationLimits.clientsMax);
   const requests = call.integer("requests", 1, simulationLimits.requestsMax);
-  if (name.endsWith(".json")) {
+  if (isGridFile(name)) {
     const parts = await loadWatched(await readSimulatedGrid(name, call));
-    return givenByUser(() =>
-      gridSubject(parts, { clients: clients ?? 2, requests: requests ?? 2 })
-    );
+    return givenByUser(() => gridSubject(parts, { clients, requests }));
   }
   const subject = subjects.get(name);
   if (subject === undefined) {
@@ -164,7 +171,7 @@ async function findSubject(name: string, call: ParsedArguments): Promise<Subject
   return subject;
 }
 
-function readBounds({ bounds }: Subject, call: ParsedArguments): ExplorationBounds {
+function readBounds(bounds: ExplorationBounds, call: ParsedArguments): ExplorationBounds {
   return {
     losses: call.integer("losses", 0, countMax) ?? bounds.losses,
     timers: call.integer("timers", 0, countMax) ?? bounds.timers,
