@@ -2,6 +2,7 @@
 // of Classroom 50, and a row of a table with all submissions.
 
 import { dirname, relative, resolve } from "@std/path";
+import { csvCell, csvLine } from "../core/text/csv.ts";
 import { printable, printableLines } from "../core/text/escape.ts";
 import { element, escapeXml } from "../core/text/xml.ts";
 import { formatResult, type GradingReport, jsonReport, sumOf, type TestResult } from "./report.ts";
@@ -132,13 +133,12 @@ function classroom50({ tests }: GradingReport, { now, env }: WriterContext): str
 function csv({ submission, tests }: GradingReport, { file, before = "" }: WriterContext): string {
   // Keep the byte order mark, which spreadsheets write and need in order to read non-ASCII text.
   const mark = before.startsWith("\uFEFF") ? "\uFEFF" : "";
-  const line = (cells: readonly (string | number)[]) => cells.map(cell).join(",");
   const { points, pointsMax } = sumOf(tests);
-  const head = line(["submission", "points", "max", ...tests.map(({ name }) => name)]);
+  const head = csvLine(["submission", "points", "max", ...tests.map(({ name }) => name)]);
   const name = submission === undefined
     ? ""
     : relative(dirname(resolve(file)), resolve(submission)) || ".";
-  const row = line([
+  const row = csvLine([
     name,
     tests.every(isGraded) ? points : "",
     pointsMax,
@@ -152,16 +152,8 @@ function csv({ submission, tests }: GradingReport, { file, before = "" }: Writer
       `its columns are ${printable(headBefore)}, expected ${head}; remove it to begin a new table`,
     );
   }
-  const place = rows.findIndex((row) => row.startsWith(`${cell(name)},`));
+  const place = rows.findIndex((row) => row.startsWith(`${csvCell(name)},`));
   if (place < 0) rows.push(row);
   else rows[place] = row;
   return `${mark}${[head, ...rows].join("\n")}\n`;
-}
-
-function cell(value: string | number): string {
-  const text = printable(String(value).replaceAll(/[\r\n]/g, " "));
-  // Spreadsheets would execute a name like =1+1 as a formula. In many countries they also begin a
-  // cell at a semicolon.
-  const safe = text.replace(/(^|;)(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'");
-  return /[",]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
