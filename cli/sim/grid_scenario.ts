@@ -1,6 +1,5 @@
 // Loads the simulation of a grid file for a command, and watches for handlers that do not return.
 
-import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import type { GridSimulation } from "../../sim/grid/scenario.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { readGridOptions } from "../grid/file.ts";
@@ -33,10 +32,10 @@ export function makeDeterministic(): void {
 export async function readSimulatedGrid(
   path: string,
   call: ParsedArguments,
-  rewriter?: Rewriter,
+  more: Pick<ReadGridOptions, "rewriter" | "text" | "warn"> = {},
 ): Promise<SimulatedFile> {
   makeDeterministic();
-  return await readSimulatedFile(path, { ...readOptions(call), rewriter });
+  return await readSimulatedFile(path, { ...readOptions(call), ...more });
 }
 
 /** Refuses a grid that asks for a sandbox, before another grid can run the same plugins. */

@@ -49,7 +49,7 @@ import { ProgressLine } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { RunRecorder } from "./passed_run.ts";
 import { runPluginsFlag } from "./grid_scenario.ts";
-import { runComparison } from "./compare.ts";
+import { runComparison } from "./compare/compare.ts";
 import { loadUntested, reportUntested } from "./untested.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
@@ -81,6 +81,7 @@ ${caseList.map((line) => `  ${line.trimEnd()}`).join("\n")}
 
 A module may also export a replica from \`makeVrReplica\` or \`makePaxosMember\`, to run in the scenario vr or paxos.
 \`ovid sim compare A B\` runs protocols or grids with the same clients and faults, and prints their messages and latencies.
+--vary takes size, loss, delay, regions, clients or AGENT.ATTR: see docs/teaching/plots.md.
 
 Exit codes: 0 fine, 10 something happened that must never happen, 11 something that must happen did not, 12 a seed
 does not always give the same run, 1 a history is too hard to judge or a batch of ${sometimesRunsMin} seeds and more has not
@@ -88,9 +89,11 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
   alternatives: [["guided", "steps"], ["from", "apply-to"]],
-  repeatable: ["accept-untested"],
+  repeatable: ["accept-untested", "vary"],
   flags: {
     "--seed N": "Seed of a comparison, or in place of SEED; default: random",
+    "--vary NAME=VALUE,...": "Compare at each of these values; several give all combinations",
+    "--csv FILE": "Write all figures of a comparison to FILE",
     "--from OLD_GRID":
       "Rehearse an upgrade: start with the code of OLD_GRID, and upgrade the boxes one by one",
     "--apply-to GRID": "Rehearse `ovid apply`: start with GRID, and change it while it runs",
@@ -116,7 +119,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--diagram FILE":
       "Draw the run, or the first failure of several, as an SVG; after --shrink if given",
     "--report FILE":
-      "Write the run as a page to click through; for --runs a folder, with a page for each failure",
+      "Write the run as a page to click through; for --runs a folder, with a page for each failure; for a comparison, its plots",
     "--against FILE": "Show another run beside it in the report, as --trace FILE.jsonl wrote it",
     "--mermaid": "Print the drawing as Mermaid text, and nothing else",
     "--json": "Print the results as JSON, one line per seed",
@@ -142,6 +145,8 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "ovid sim examples/growing/five.json 1 --apply-to examples/growing/one.json":
       "A change from one box to five, with crashes at its stages",
     "ovid sim compare paxos vr --seed 1": "Two protocols under the same faults",
+    "ovid sim compare examples/caspaxos/regions.json vr --vary size=3,5 --without all --seed 1 --runs 2":
+      "A protocol of your own beside Ovid's, at two sizes",
     "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
       "Messages and latencies of agents of your own",
   },
@@ -152,6 +157,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
       refuseFlags(call, notCompared, "in a comparison");
       return runComparison(call);
     }
+    refuseFlags(call, ["vary", "csv"], `outside a comparison. Run: ovid sim compare ${name}`);
     if ((call.value("seed") ?? seed) !== seed) {
       throw new UsageError(`Cannot use --seed beside the seed ${seed}. Leave out one of them`);
     }
@@ -233,7 +239,6 @@ const notCompared = [
   "seconds",
   "guided",
   "until-failure",
-  "jobs",
   "shrink",
   "check-determinism",
   "counts",
@@ -241,7 +246,6 @@ const notCompared = [
   "trace",
   "history",
   "diagram",
-  "report",
   "against",
   "mermaid",
 ];

@@ -40,7 +40,7 @@ export async function loadUntested(
   const { LineCoverage } = await import("../../sim/simulate/lines/line_coverage.ts");
   const { Untested } = await import("../../sim/simulate/untested.ts");
   const coverage = new LineCoverage();
-  const file = await coverage.load((rewriter) => readSimulatedGrid(name, call, rewriter));
+  const file = await coverage.load((rewriter) => readSimulatedGrid(name, call, { rewriter }));
   const untested = new Untested(name, await loadWatched(file), coverage);
   const problem = untested.problemWith(demand);
   if (problem !== undefined) throw refuse(`: ${problem}`);

@@ -1,4 +1,4 @@
-// A worker process of `ovid sim`, which runs seeds for a batch or for shrinking. Jobs and answers
+// A worker process of `ovid sim`, which runs seeds for a batch, a comparison or shrinking. Jobs and answers
 // are lines of JSON.
 
 import { originArguments } from "../../sim/report/repeat_command.ts";
@@ -93,11 +93,13 @@ export function sendProgress(text: string): void {
 }
 
 /** The worker's side: answers each job on standard input, until that ends. */
-export async function serveJobs<Job, Answer>(answer: (job: Job) => Answer): Promise<void> {
+export async function serveJobs<Job, Answer>(
+  answer: (job: Job) => Answer | Promise<Answer>,
+): Promise<void> {
   const output = Deno.stdout.writable.getWriter();
   for await (const line of readLines(standardInput())) {
     await output.write(
-      encoder.encode(`${answerPrefix}${JSON.stringify(answer(JSON.parse(line)))}\n`),
+      encoder.encode(`${answerPrefix}${JSON.stringify(await answer(JSON.parse(line)))}\n`),
     );
   }
 }

@@ -42,7 +42,19 @@ Deno.test("every command of the executable has its help, and refuses what it doe
 Deno.test("the executable prints its licence and those of what it bundles", async () => {
   const text = await fine(["--licenses"]);
   const names = Array.from(text.matchAll(/^== (\S+)/gm), ([, name]) => name);
-  for (const name of ["Ovid", "Deno", "deno-std", "elkjs", "esbuild", "preact", "tslib", "zod"]) {
+  for (
+    const name of [
+      "Ovid",
+      "Deno",
+      "deno-std",
+      "echarts",
+      "elkjs",
+      "esbuild",
+      "preact",
+      "tslib",
+      "zod",
+    ]
+  ) {
     assert(names.includes(name), name);
   }
   assertEquals(names.filter((name) => name === "typescript" || name === "fast-check"), []);

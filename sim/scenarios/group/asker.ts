@@ -46,3 +46,9 @@ export const vrAsker = defineAgent({
     },
   },
 });
+
+/** Reads the outcome of one call from the line that {@linkcode vrAsker} has printed. */
+export function outcomeIn(text: string): { readonly result: Json } | { readonly certain: boolean } {
+  const outcome = JSON.parse(text);
+  return outcome.kind === "applied" ? { result: outcome.result } : { certain: outcome.certain };
+}

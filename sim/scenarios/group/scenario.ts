@@ -10,6 +10,7 @@ import type { Json } from "../../../core/data/data.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { drawSome } from "../../world/chance.ts";
 import { drawCore, type Quorum } from "../../faults/injector.ts";
+import { outcomeIn } from "./asker.ts";
 import { burstAgent, burstCaller } from "./burst.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "./line_watch.ts";
 import { modelOf } from "../../checker/model.ts";
@@ -232,10 +233,7 @@ export function callerOf(name: string, stage: Stage<keyof GroupSizes>): Terminal
       const operation = drawOperation(random, sizes, `${name}.${++asked}`);
       return { text: JSON.stringify({ kind: "apply", operation }), operation };
     },
-    answerIn(text) {
-      const outcome = JSON.parse(text);
-      return outcome.kind === "applied" ? { result: outcome.result } : { certain: outcome.certain };
-    },
+    answerIn: outcomeIn,
   });
 }
 
