@@ -79,6 +79,11 @@ export class PendingWatch {
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
+  /**
+   * Lengthens the waits before a skip on a slow network. Timers would otherwise fire while the
+   * messages that they wait for are still on their way.
+   */
+  readonly #slowness: number;
   readonly #retries: RetryWatch | undefined;
   /** The boxes that were healed after the faults; undefined while faults last. */
   #core: readonly string[] | undefined;
@@ -116,6 +121,7 @@ export class PendingWatch {
     this.#world = world;
     this.#grid = grid;
     this.#livenessMs = livenessMs;
+    this.#slowness = world.slowness;
     this.#budget = new SkipBudget(livenessMs);
     if (world.activities.states.size === 0) return;
     this.#retries = new RetryWatch(world);
@@ -156,9 +162,9 @@ export class PendingWatch {
       if (committed !== progressOf(play) || !this.maySkip) this.#movedAt = world.now;
       committed = progressOf(play);
       if (this.maySkip) this.#skipIfIdle(play.done());
-      world.at(world.now + pollMs, look);
+      world.at(world.now + this.#slowness * pollMs, look);
     };
-    world.at(world.now + pollMs, look);
+    world.at(world.now + this.#slowness * pollMs, look);
   }
 
   /**
@@ -194,7 +200,7 @@ export class PendingWatch {
 
   /** Whether this round has had all of its skips, and the agents have had time to act on the last. */
   get hasGivenUp(): boolean {
-    return this.#budget.isSpent && this.#world.now - this.#movedAt >= draining.ms;
+    return this.#budget.isSpent && this.#world.now - this.#movedAt >= this.#slowness * draining.ms;
   }
 
   /** A sentence on how much time this round has skipped; undefined if none. */
@@ -309,7 +315,7 @@ export class PendingWatch {
 
   #skipIfIdle(isAnswered: boolean): void {
     const world = this.#world;
-    const isStuck = world.now - this.#movedAt >= stalledMs;
+    const isStuck = world.now - this.#movedAt >= this.#slowness * stalledMs;
     if (!isAnswered && (!isStuck || world.now < this.#askingUntil)) return;
     if (isAnswered && this.#budget.isSpent) return;
     const runners = this.runners();

@@ -43,3 +43,13 @@ export function delayMsMaxOf(topology: Topology | undefined): number {
   const all = topology === undefined ? [] : [topology.otherwise, ...topology.links];
   return Math.max(0, ...all.map(({ latency }) => latency?.maxUs ?? 0)) / 1000;
 }
+
+/**
+ * The longest delay that the usual times of a run suit. A client then waits for ten round trips.
+ */
+const usualDelayMsMax = 50;
+
+/** The factor by which a run's faults and waits must be lengthened for these delays; at least 1. */
+export function slownessOf(topology: Topology | undefined): number {
+  return Math.max(1, Math.ceil(delayMsMaxOf(topology) / usualDelayMsMax));
+}

@@ -38,6 +38,7 @@ import { type BoxWakeUp, SimulatedBox } from "./box/simulated_box.ts";
 import { restartMachines } from "./simulated_machine.ts";
 import { Staging } from "./staging.ts";
 import { Timeline, toUs } from "./timeline.ts";
+import { slownessOf } from "./topology.ts";
 import { type Observer, Transcript } from "./transcript.ts";
 import { formatMs, type Mail } from "./event.ts";
 import {
@@ -225,6 +226,15 @@ export class World {
   /** How much time {@linkcode skip} has let pass. */
   get skippedMs(): number {
     return this.#skippedUs / 1000;
+  }
+
+  /**
+   * See `slownessOf`.
+   *
+   * @internal
+   */
+  get slowness(): number {
+    return slownessOf(this.#options.network?.topology);
   }
 
   /** How many messages were sent, delivered, and dropped for each reason. */
