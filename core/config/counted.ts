@@ -26,6 +26,22 @@ export function membersIn(agents: Agents): Members {
   return members;
 }
 
+/** From this length on, a row of numbered names is shortened. */
+const rowLengthMin = 10;
+
+/** Names with commas between them, in which a long row of members reads "n1 to n200". */
+export function listNames(names: readonly string[]): string {
+  const rows: string[][] = [];
+  let next: string | undefined;
+  for (const name of names) {
+    if (name === next) rows.at(-1)?.push(name);
+    else rows.push([name]);
+    next = name.replace(/\d{1,9}$/, (digits) => `${Number(digits) + 1}`);
+  }
+  return rows.flatMap((row) => row.length < rowLengthMin ? row : `${row[0]} to ${row.at(-1)}`)
+    .join(", ");
+}
+
 /** The agents of a file, with each entry that has a count replaced by its members. */
 export function addMembers(written: Agents, report: Report): Agents {
   const agents = new Map<AgentId, DraftEntry>();

@@ -3,6 +3,7 @@
 import { assert } from "../error.ts";
 import { type AgentEntry, type Grid, ownAgentsOn, type Target } from "../grid/grid.ts";
 import { roleOf, wholeType } from "../grid/parts.ts";
+import { listNames } from "./counted.ts";
 import type { LookUp } from "./shape.ts";
 import { count, inColumns, plural } from "../text/wording.ts";
 
@@ -56,5 +57,6 @@ function rowsOf(name: string, entries: readonly AgentEntry[], lookUp: LookUp): s
 function describeTargets(targets: readonly Target[]): string {
   if (targets.length === 0) return "no agent";
   // Only text has a port; port 0 is what a list of agents has.
+  if (targets.every(({ port }) => port === 0)) return listNames(targets.map(({ agent }) => agent));
   return targets.map(({ agent, port }) => port === 0 ? agent : `${agent} port ${port}`).join(", ");
 }
