@@ -18,6 +18,7 @@ import {
   type WorldEvent,
 } from "../world/event.ts";
 import { latencyDefault } from "../world/network.ts";
+import { qualityOf, type Topology } from "../world/topology.ts";
 import { askerType } from "../world/plain_grid.ts";
 import { describeRecord } from "../world/service_words.ts";
 import { boxNamerOf } from "../world/box_names.ts";
@@ -59,16 +60,22 @@ export interface LineOptions {
    * How long the network takes for a message that no fault holds back; default: as without faults.
    */
   readonly latency?: Delay | undefined;
+  /** The delays that the grid declares, which make no message late. */
+  readonly topology?: Topology | undefined;
 }
 
 export function protocolLines(
   events: readonly StoryEvent[],
   grid: Grid,
-  { isExcerpt = false, latency = latencyDefault }: LineOptions = {},
+  { isExcerpt = false, latency = latencyDefault, topology }: LineOptions = {},
 ): string[] {
   const usualUs = Math.min(medianDelayUs(events), medianOf(latency));
   const lateUs = Math.max(lateUsMin, lateFactor * usualUs);
-  const { lines } = new Lines(events, grid, { isExcerpt, lateUs });
+  const isLate = ({ from, to, sentAtUs, atUs }: Mail) => {
+    const declaredUs = topology && qualityOf(topology, from, to).latency?.maxUs;
+    return atUs - sentAtUs > lateUs + (declaredUs ?? 0);
+  };
+  const { lines } = new Lines(events, grid, { isExcerpt, isLate });
   return isExcerpt ? lines.map(formatLine) : countRepetitions(lines);
 }
 
@@ -76,7 +83,7 @@ class Lines {
   readonly lines: Line[] = [];
   /** The agents of simulated clients. Only their messages are shown. */
   readonly #clients: ReadonlySet<string | undefined>;
-  readonly #lateUs: number;
+  readonly #isLate: (mail: Mail) => boolean;
   /** By box: how many records await a sync, and the drift of its clock. */
   readonly #unsynced = new Map<string, number>();
   readonly #drifts = new Map<string, number>();
@@ -91,11 +98,11 @@ class Lines {
   constructor(
     events: readonly StoryEvent[],
     grid: Grid,
-    { isExcerpt, lateUs }: { readonly isExcerpt: boolean; readonly lateUs: number },
+    { isExcerpt, isLate }: { readonly isExcerpt: boolean; isLate(mail: Mail): boolean },
   ) {
     const askers = grid.agents.values().filter(({ type }) => type === askerType);
     this.#clients = new Set(askers.map(({ id }) => id));
-    this.#lateUs = lateUs;
+    this.#isLate = isLate;
     // protocol_story.ts replaces the boxes' addresses by short names in the finished lines. Links
     // get those names here, since a long list of links is truncated before that.
     const nameBoxes = boxNamerOf(grid);
@@ -136,7 +143,7 @@ class Lines {
   }
 
   #addMail(mail: Mail): void {
-    const { envelope: { from, to }, fate, atUs, sentAtUs } = mail;
+    const { envelope: { from, to }, fate, sentAtUs } = mail;
     if (isSameBroadcast(this.lines.at(-1)?.event, mail)) this.lines.pop();
     else this.#receivers = [];
     this.#receivers.push(to);
@@ -148,7 +155,7 @@ class Lines {
     );
     const sent = `sent ${formatMs(sentAtUs)}`;
     line.remark = {
-      delivered: atUs - sentAtUs > this.#lateUs ? `late: ${sent}` : "",
+      delivered: this.#isLate(mail) ? `late: ${sent}` : "",
       flying: `on its way, ${sent}`,
       lost: "lost",
       cut: "lost: link cut",

@@ -32,7 +32,11 @@ export function protocolStoryOf(
   { seed, hash, verdict }: Result,
   changes: Changes,
 ): ProtocolStory | undefined {
-  const { sizes, profile: { network: { latency } } } = makePlan(scenario, BigInt(seed), changes);
+  const { sizes, profile: { network: { latency, topology } } } = makePlan(
+    scenario,
+    BigInt(seed),
+    changes,
+  );
   const { grid } = programOf(scenario, sizes);
   if (verdict === "determinism" || !grid.boxes.some(isAddress)) return undefined;
   const all: StoryEvent[] = [];
@@ -57,12 +61,15 @@ export function protocolStoryOf(
   const events = all.filter(({ atUs }) =>
     clash.length === 0 || clash.some(({ returnUs = Infinity }) => atUs <= returnUs)
   );
-  const lines = protocolLines(events, grid, { latency });
+  const lines = protocolLines(events, grid, { latency, topology });
   // The causes of an answer omit what timers started, such as an election, so prefer a whole story.
   const hasTimers = events.some((event) => event.kind === "wake" && isAddress(event.box));
   const isShort = lines.length <= wholeLinesMax;
   if (again.storyTitle !== undefined && !(isShort && hasTimers)) {
-    return story(again.storyTitle, protocolLines(causes, grid, { isExcerpt: true, latency }));
+    return story(
+      again.storyTitle,
+      protocolLines(causes, grid, { isExcerpt: true, latency, topology }),
+    );
   }
   if (isShort) return story("What happened", lines);
   const last = lines.slice(-lastLinesMax);

@@ -57,7 +57,7 @@ function formatOptions(
   changes: Changes,
 ): string {
   const { sizes, profile, schedule, upgrades, safetyMs } = makePlan(scenario, seed, changes);
-  const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = profile;
+  const { network: { latency, loss, duplicate, reorder, topology }, disk, driftPpm } = profile;
   const listed = showsParts || schedule.length <= stepsMax
     ? schedule
     : schedule.filter(({ act }) => act.kind !== "churn").slice(0, stepsMax);
@@ -67,7 +67,8 @@ function formatOptions(
     `sizes    ${Object.entries(sizes).map(([name, size]) => `${name}=${size}`).join(" ")}`,
     `faults   ${profile.faults.join(", ") || "none"}`,
     `network  ${latency?.minUs} to ${latency?.maxUs} us${rest}; ` +
-    `loss ${loss}, duplicate ${duplicate}, reorder ${reorder}`,
+    `loss ${loss}, duplicate ${duplicate}, reorder ${reorder}` +
+    (topology === undefined ? "" : '; on top of the grid\'s "network"'),
     `disk     sync ${disk.sync?.minUs} to ${disk.sync?.maxUs} us, ` +
     `torn tails ${disk.tornTails ? "yes" : "no"}, compaction at ${disk.compactBytes} bytes`,
     `clocks   within ${driftPpm} ppm`,

@@ -7,6 +7,7 @@ import { keepsData } from "../../../core/contract/keeps_data.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
 import { operated } from "../../grid/operated.ts";
 import { Replicated, sparableDisks } from "../../workload/replicated.ts";
+import { topologyOf } from "../../grid/network.ts";
 import {
   exposureOf,
   gridScenario,
@@ -59,8 +60,11 @@ export function changeScenario(parts: ChangeSimulation): Scenario {
     );
   };
   const exposure = exposureFor(plans, versions, parts.lost ?? []);
+  const { network } = parts.simulation;
   return defineScenario({
     ...plain[0] as Scenario,
+    // A box that only a later grid has is no client's.
+    ...network && { topology: topologyOf(network, versions.flatMap(({ grid }) => grid.boxes)) },
     sizes: { ...workload.sizes, ...changeSizes },
     safetyMs,
     grid: (sizes) => stages(sizes).first,
