@@ -157,7 +157,7 @@ function checkGenerated(
     checking.report(["model"], { found, wanted: 'a module, or a "workload" with operations' });
   }
   const everyone = [...checking.draft.agents.keys()];
-  const asked = agentsNamed(to ?? everyone, checking.members);
+  const asked = [to ?? everyone].flat();
   const offered = asked.map((id) => {
     const shape = checkAgent(id, ["workload", "to"], checking);
     // A plugin that was not loaded may offer anything.
@@ -169,8 +169,14 @@ function checkGenerated(
     return types;
   });
   if (except !== undefined && !offered.includes(undefined)) {
-    const names = asked.flatMap((id, at) => offered[at]?.map((type) => namesOf(id, type)) ?? []);
-    checkTypes("except", except, names.flat(), checking);
+    const { draft, members } = checking;
+    const names = asked.flatMap((name, at) =>
+      agentsNamed(name, members).flatMap((id) => {
+        const { memberOf = id } = draft.agents.get(agentId(id)) ?? {};
+        return offered[at]?.map((type) => [...namesOf(id, type), ...namesOf(memberOf, type)]) ?? [];
+      })
+    );
+    checkTypes("except", except, [...new Set(names.flat())], checking);
     const isLeftOut = (own: string[]) => own.some((name) => except.includes(name));
     if (names.length > 0 && names.every(isLeftOut) && scriptedClients.length === 0) {
       const finding = withAdvice(

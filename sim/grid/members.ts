@@ -31,8 +31,19 @@ function inWorkload(workload: Simulation["workload"], members: Members): Simulat
     // A terminal has one typist.
     return { ...workload, agents: [...new Set(agentsNamed(workload.agents, members))] };
   }
-  const { to } = workload;
-  return to === undefined ? workload : { ...workload, to: agentsNamed(to, members) };
+  if (workload.type === "mail") return { ...workload, to: agentsNamed(workload.to, members) };
+  const { to, except } = workload;
+  return {
+    ...workload,
+    ...to && { to: agentsNamed(to, members) },
+    ...except && { except: except.flatMap((name) => [name, ...requestsNamed(name, members)]) },
+  };
+}
+
+/** For ENTRY.TYPE, the AGENT.TYPE of each member. */
+function requestsNamed(name: string, members: Members): string[] {
+  return [...members].filter(([entry]) => name.startsWith(`${entry}.`))
+    .flatMap(([entry, ids]) => ids.map((id) => id + name.slice(entry.length)));
 }
 
 /** The key of one member overrides that of its entry. */

@@ -26,6 +26,9 @@ const cutAfter = { events: 400, ms: 30 * 60_000 };
 /** The probe ends after this many events, or after this time. */
 const endAfter = { events: 2000, ms: 60 * 60_000 };
 
+/** Those numbers of events suit this many boxes. The mere start of more would use them up. */
+const usualBoxesMax = 50;
+
 /**
  * How many different octaves of one timer's durations are recorded. Later ones may come from an
  * unbounded backoff.
@@ -49,6 +52,9 @@ export function probeProtocol(
   const peerTypes = new Set<string>();
   let crossesBoxes = false;
   let eventsPerMs: number | undefined;
+  const scale = Math.ceil(grid.boxes.length / usualBoxesMax);
+  // The partition is an event for each link.
+  const eventsMax = scale * endAfter.events + (scale > 1 ? grid.boxes.length ** 2 : 0);
 
   function noteTimer(agent: AgentId, name: string, ms: number): void {
     const type = agents.get(agent)?.type;
@@ -68,7 +74,7 @@ export function probeProtocol(
     world.handlers.observeTimers({ set: noteTimer });
     world.at(cutAfter.ms, cutAll);
     world.observe((event) => {
-      if (world.transcript.events === cutAfter.events) world.at(world.now, cutAll);
+      if (world.transcript.events === scale * cutAfter.events) world.at(world.now, cutAll);
       if (event.kind !== "mail" || event.from === event.to) return;
       const [from, to] = [event.envelope.from, event.envelope.to].map((id) => grid.agents.get(id));
       crossesBoxes ||= from !== undefined && to !== undefined;
@@ -86,9 +92,7 @@ export function probeProtocol(
     play: (stage) => workload.play({ ...stage, safetyMs: clientsMs }),
   };
   const changes = { without: faultNames, sizes: mapValues(scenario.sizes, ([, most]) => most) };
-  muted(() =>
-    runScenario(probe, 0n, { changes, world: watch, eventsMax: endAfter.events, brief: true })
-  );
+  muted(() => runScenario(probe, 0n, { changes, world: watch, eventsMax, brief: true }));
   return {
     // If no message passes between the grid's boxes, no timer can be waiting for one.
     timersMs: !crossesBoxes ? [] : [...timers.values()].flatMap((lengths) => [...lengths.values()]),

@@ -2,9 +2,11 @@
 // protocol. Without that setting all boxes are healed when the faults end, so no run tests that a
 // majority suffices.
 
+import { listNames, type Members } from "../../core/config/counted.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { majorityOf } from "../../core/grid/majority.ts";
 import { roleOf } from "../../core/grid/parts.ts";
+import { agentId } from "../../core/id.ts";
 import type { Stage } from "../search/scenario.ts";
 
 const markOf = (type: string): string => `mail.peers.${type}`;
@@ -22,9 +24,10 @@ export function peersIn({ agents }: Grid): Map<string, string[]> {
 /** Counts the messages between peers in a run. */
 export function countPeerMail(peers: Map<string, string[]>, { world, count }: Stage<never>): void {
   for (const [type, ids] of peers) {
+    const own = new Set(ids);
     world.observe((event) => {
       if (event.kind !== "mail") return;
-      if (ids.includes(event.envelope.from) && ids.includes(event.envelope.to)) count(markOf(type));
+      if (own.has(event.envelope.from) && own.has(event.envelope.to)) count(markOf(type));
     });
   }
 }
@@ -33,12 +36,16 @@ export function countPeerMail(peers: Map<string, string[]>, { world, count }: St
 export function quorumAdvice(
   peers: Map<string, string[]>,
   isReached: (mark: string) => boolean,
+  members: Members = new Map(),
 ): string[] {
   const [, ids] = peers.entries().find(([type]) => isReached(markOf(type))) ?? [];
   if (ids === undefined) return [];
   const size = majorityOf(ids.length);
+  // The members of an entry have one type, so they are peers all together.
+  const entryOf = new Map([...members].flatMap(([name, own]) => own.map((id) => [id, name])));
+  const names = [...new Set(ids.map((id) => entryOf.get(agentId(id)) ?? id))];
   return [
-    `${ids.join(", ")} talk to each other. If a majority should suffice, add to "simulation":`,
-    `"faults": { "quorum": { "agents": ${JSON.stringify(ids)}, "size": ${size} } }`,
+    `${listNames(ids)} talk to each other. If a majority should suffice, add to "simulation":`,
+    `"faults": { "quorum": { "agents": ${JSON.stringify(names)}, "size": ${size} } }`,
   ];
 }

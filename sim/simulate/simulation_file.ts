@@ -4,10 +4,13 @@ import { resolve } from "@std/path";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { findBelow, repeatsPluginError } from "../../box/start/loader.ts";
 import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
+import { membersIn } from "../../core/config/counted.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { modelNames, type Simulation } from "../../core/config/simulation.ts";
 import { type Path, quote } from "../../core/text/wording.ts";
+import { valueAt } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
+import { agentId } from "../../core/id.ts";
 import { type Model, validateModel } from "../checker/model.ts";
 import { checkSimulation, shapeOf } from "../grid/check.ts";
 import { type Invariant, type NamedInvariant, validateInvariant } from "../checks/invariant.ts";
@@ -111,14 +114,20 @@ async function loadParts(simulation: Simulation, loading: Loading) {
   }
   const types = new Map(file.draft.agents.keys().map((id) => [id, shapeOf(id, file)?.type]));
   const standIns: [string, StandIn][] = [];
+  /** The keys of "activities" that gave no stand-in. One may stand for many agents. */
+  const unloaded = new Set<string>();
   for (const [agent, path] of Object.entries(simulation.activities ?? {})) {
-    const standIn = await load(loading, "stand-in", path, ["activities", agent], (standIn) => {
+    const isWritten = valueAt(file.draft.simulation, ["activities", agent]) !== undefined;
+    const key = isWritten ? agent : file.draft.agents.get(agentId(agent))?.memberOf ?? agent;
+    if (unloaded.has(key)) continue;
+    const standIn = await load(loading, "stand-in", path, ["activities", key], (standIn) => {
       const missing = unplayed(standIn, shapeOf(agent, file)?.activities);
       return missing.length === 0
         ? validateAgents({ agents: standIn.callsBack }, types)
         : `its activities lack ${missing.join(", ")}`;
     });
     if (standIn !== undefined) standIns.push([agent, standIn]);
+    else unloaded.add(key);
   }
   const scriptedClients: ScriptedClient[] = [];
   const validateUse = (client: ScriptedClient) =>
@@ -132,6 +141,7 @@ async function loadParts(simulation: Simulation, loading: Loading) {
   }
   return {
     simulation,
+    members: membersIn(file.draft.agents),
     invariants,
     ...scriptedClients.length > 0 && { scriptedClients },
     ...standIns.length > 0 && { standIns: Object.fromEntries(standIns) },
