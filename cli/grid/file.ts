@@ -24,7 +24,7 @@ export const gridFlags: Flags = {
 };
 
 /** @throws {UsageError} if --plugins names no folder. */
-export function readPluginFolders(call: ParsedArguments): string[] {
+export function readPluginFolders(call: Pick<ParsedArguments, "value">): string[] {
   const folder = call.value("plugins");
   if (folder === undefined) return [];
   if (isFolder(folder)) return [folder];
