@@ -1,10 +1,20 @@
 // Draws one figure of a comparison as an SVG: a line for each protocol and for each value of the
 // later axes, over the first axis, with a band for the spread over the seeds.
 
-import * as echarts from "echarts";
+import {
+  CustomChart,
+  type CustomSeriesOption,
+  LineChart,
+  type LineSeriesOption,
+} from "echarts/charts";
+import { GridComponent, LegendComponent, TitleComponent } from "echarts/components";
+import { init, use } from "echarts/core";
+import { SVGRenderer } from "echarts/renderers";
 import { formatPoint, formatValue } from "../../sim/compare/axes.ts";
 import { type Figure, percentile } from "../../sim/compare/figures.ts";
 import type { Comparison, Measurement } from "../../sim/compare/results.ts";
+
+use([CustomChart, LineChart, GridComponent, LegendComponent, TitleComponent, SVGRenderer]);
 
 /** The shares of the seeds that lie below a band's edges. */
 export const spreadShares = [0.1, 0.9] as const;
@@ -33,7 +43,7 @@ function dotOf(figure: Figure, { runs }: Measurement, x: Dot["x"]): Dot[] {
 }
 
 /** A band behind the dots of a line, and a bar through each, which also shows for a single dot. */
-function spreadSeries(dots: readonly Dot[], colour: string): echarts.CustomSeriesOption {
+function spreadSeries(dots: readonly Dot[], colour: string): CustomSeriesOption {
   return {
     type: "custom",
     z: 1,
@@ -73,7 +83,7 @@ export function chartSvg(figure: Figure, { axes: [axis], measurements }: Compari
     const dots = own.flatMap((each) => dotOf(figure, each, xOf(each)));
     if (isNumeric) dots.sort((a, b) => Number(a.x) - Number(b.x));
     const colour = colours[at % colours.length] ?? "";
-    const line: echarts.LineSeriesOption = {
+    const line: LineSeriesOption = {
       type: "line",
       name,
       data: dots.map(({ x, y }) => [x, y]),
@@ -86,7 +96,7 @@ export function chartSvg(figure: Figure, { axes: [axis], measurements }: Compari
   });
   const legendHeight = axis === undefined ? 0 : size.legendLine * byLine.size;
   const height = size.plotHeight + legendHeight;
-  const chart = echarts.init(null, null, { renderer: "svg", ssr: true, width: size.width, height });
+  const chart = init(null, null, { renderer: "svg", ssr: true, width: size.width, height });
   try {
     chart.setOption({
       animation: false,
