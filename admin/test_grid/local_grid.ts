@@ -74,7 +74,10 @@ function rowsOfBoxes({ boxes }: Grid, { agents }: Draft): BoxId[][] {
   const next = new Map<BoxId, BoxId>();
   for (const members of membersIn(agents).values()) {
     const own = members.flatMap((id) => agents.get(id)?.box ?? []);
-    own.reduce((before, box) => (next.set(before, box), box));
+    for (const [at, box] of own.entries()) {
+      const after = own[at + 1];
+      if (after !== undefined) next.set(box, after);
+    }
   }
   const later = new Set(next.values());
   return boxes.filter((box) => !later.has(box)).map((first) => {
