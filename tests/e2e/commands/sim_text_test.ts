@@ -76,8 +76,15 @@ Deno.test("ovid sim: one seed counts exactly the answers that its clients got", 
   const quiet = await sim("grid.json", "1");
   assertMatch(quiet, /^fine: [^]*No client got an answer in this run\./);
   assertNotMatch(quiet, /answered/);
-  const service = await sim(projectPath("examples", "service", "grid.json"), "1", "--without=all");
-  const [, count] = /It had (\d+) answers/.exec(service) ?? [];
+  const grid = projectPath("examples", "service", "grid.json");
+  const service = await sim(
+    grid,
+    "1",
+    "--without=all",
+    "--set=clients=1,requests=3",
+    "--history=h",
+  );
+  const count = Deno.readTextFileSync(workspace.file("h")).match(/"returnUs"/g).length;
   assertMatch(service, new RegExp(`with ${count} operations answered`));
 });
 
