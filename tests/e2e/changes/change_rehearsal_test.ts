@@ -35,7 +35,7 @@ Deno.test("ovid sim --apply-to passes a sound change, with one process as with t
 
 Deno.test("ovid sim --apply-to tells of a change that cannot finish, and its command repeats it", async () => {
   using workspace = grids();
-  const flags = ["--lost", spare, "--without=all", "--report=run.html", "--diagram=run.svg"];
+  const flags = ["--lost", "idler", "--without=all", "--report=run.html", "--diagram=run.svg"];
   const { code, stdout } = await rehearse(workspace, ...flags);
   assertEquals(code, 11, stdout);
   assertMatch(stdout, /waiting for the change to finish: the boxes have not agreed on it/);
