@@ -4,14 +4,12 @@
 
 import { asNew } from "../../agents/new_group.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
-import { copyData } from "../../core/data/data.ts";
-import { agentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { mapValues } from "../../core/data/record.ts";
 import { type Calls, ExploredClients, printedIn } from "./clients.ts";
 import { describeDeadlock } from "./deadlock.ts";
+import { ExploredInvariants } from "./invariants.ts";
 import type { Subject } from "./explore.ts";
-import type { BoxState } from "./state.ts";
 import {
   exposureOf,
   type GridSimulation,
@@ -22,19 +20,18 @@ import {
 import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import type { Call } from "../checker/history.ts";
-import { InvariantWatch, type Watched } from "../checks/invariant.ts";
 import { checkLinearizable } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
 import type { Sizes } from "../search/scenario.ts";
 import type { Workload } from "../workload/workload.ts";
 import { ownAgentsOf, requireStandIns } from "../world/devices/activities.ts";
 import { attemptsAfter, firstOutside, nextAttempts, type Outside, portsIn } from "./activities.ts";
-import { typesIn } from "../world/definitions.ts";
 
 /** What the judge remembers. */
 interface GridSeen {
   readonly calls: Calls;
-  readonly memories: readonly unknown[];
+  /** The id of what the invariants remember. */
+  readonly memories: number;
   /** What each agent has printed; empty unless there are invariants, which may ask for it. */
   readonly printed: Readonly<Record<string, readonly string[]>>;
   readonly outside: Outside;
@@ -91,10 +88,7 @@ export function gridSubject(parts: GridSimulation, given: ScriptSizes): GridSubj
   ).flat();
   const repeats = requests.some(({ conduct }) => conduct.repetitions.length > 0);
   const { bounds, rounds } = boundsOf(faults.spares, victims, repeats);
-  // Only `always` is called here, so a memory that `onRequest` or `onChange` fills would mislead it.
-  const kept = parts.invariants.filter(({ invariant: { always, agent, memory } }) =>
-    always !== undefined && (agent === undefined || memory === undefined)
-  );
+  const invariants = new ExploredInvariants(parts);
   return {
     name,
     doc,
@@ -110,14 +104,14 @@ export function gridSubject(parts: GridSimulation, given: ScriptSizes): GridSubj
     rounds,
     clients,
     hasUnusualActs: requests.some(({ isUnusual }) => isUnusual),
-    looksAtAll: kept.length > 0,
+    looksAtAll: invariants.isAny,
     seen: {
       calls: clients.noCalls,
-      memories: kept.map(({ invariant }) => invariant.memory?.() ?? null),
+      memories: invariants.firstMemories,
       printed: {},
       outside: firstOutside(standIns),
     },
-    judge: gridJudge(parts, clients, kept),
+    judge: gridJudge(parts, clients, invariants),
     missing: ({ calls, outside }, beginTrial) =>
       describeDeadlock({ clients, calls, outside: outside.states, beginTrial }),
     acts: (seen, boxes, allowance) => [
@@ -172,13 +166,12 @@ function boundsOf(
   };
 }
 
-/** Judges each step by the grid's model, and by the invariants in `kept`. */
+/** Judges each step by the grid's model, and by its invariants. */
 function gridJudge(
   parts: GridSimulation,
   clients: ExploredClients,
-  kept: GridSimulation["invariants"],
+  invariants: ExploredInvariants,
 ): Subject<GridSeen>["judge"] {
-  const { grid: own, definitions } = parts;
   const model = modelOf(parts);
   return (seen, step, violated, boxes = []) => {
     const calls = clients.after(seen.calls, step, violated);
@@ -187,18 +180,11 @@ function gridJudge(
       if (problem !== undefined) violated(...problem);
     }
     const outside = attemptsAfter(seen.outside, step);
-    if (kept.length === 0) return { ...seen, calls, outside };
+    if (!invariants.isAny) return { ...seen, calls, outside };
     const printed = { ...seen.printed };
     for (const { agent, text } of printedIn(step)) printed[agent] = [...printed[agent] ?? [], text];
-    const memories = copyData(seen.memories);
-    const watched = watchedIn(boxes, { grid: own, printed, outside, definitions });
-    new InvariantWatch(
-      watched,
-      kept,
-      ({ text, mismatch }) => violated(text, mismatch),
-      own,
-      memories,
-    ).checkAlways();
+    const visible = { boxes, printed, standIns: outside.states };
+    const memories = invariants.check(seen.memories, visible, violated);
     return { calls, memories, printed, outside };
   };
 }
@@ -222,31 +208,4 @@ function validateHistory(
   const wrong = findWrongAnswer(history, model, clash);
   const what = ["No order of these calls gives these answers:", ...lines].join("\n");
   return wrong === undefined ? [what] : [what, { expected: wrong.expected, seen: wrong.seen }];
-}
-
-/** Presents the states of all boxes as the world that invariants read. */
-function watchedIn(
-  boxes: readonly BoxState[],
-  { grid, printed, outside, definitions }:
-    & Pick<GridSimulation, "grid" | "definitions">
-    & Pick<GridSeen, "printed" | "outside">,
-): Watched {
-  const now = Math.max(...boxes.map((each) => each.now));
-  return {
-    grid,
-    types: typesIn(grid, definitions),
-    // An explored box's time of day equals its monotonic time.
-    now,
-    wallNow: Math.floor(now),
-    activities: { states: outside.states },
-    printed: (agent) => printed[agent] ?? [],
-    observe: () => {},
-    inspect(agent) {
-      const { type = "", box } = grid.agents.get(agentId(agent)) ?? {};
-      const definition = definitions.get(type);
-      const found = boxes.find((each) => each.box === box)?.agents.get(agentId(agent));
-      if (found === undefined || definition === undefined) return undefined;
-      return { ...found, definition, tainted: false } as ReturnType<Watched["inspect"]>;
-    },
-  };
 }

@@ -279,3 +279,13 @@ Deno.test("gridSubject(): a module's own sizes have their minimum", () => {
   gridSubject({ ...partsOf(counterOf("disk")), workload }, { clients: 1, requests: 1 });
   assertEquals(given, [3]);
 });
+
+Deno.test("gridSubject(): an invariant sees lines that are printed while its agents do not change", () => {
+  const silence = defineInvariant({
+    doc: "The client prints nothing.",
+    always(view) {
+      if (view.printed("client1/1").length > 0) throw new Error("it has printed");
+    },
+  });
+  assertMatch(String(verdictOf(subjectOf(counterOf("disk"), silence), noFaults)), /it has printed/);
+});
