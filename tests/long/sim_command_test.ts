@@ -189,8 +189,9 @@ Deno.test("ovid explore completes a small search, and says how far it went", asy
 
 Deno.test("ovid explore tries a grid only within the bounds that flags give", async () => {
   const grid = "examples/guide/03_counter/repaired.json";
-  const { stdout } = await ovid(["explore", grid, "--crashes", "0", "--states", "20", "--json"]);
-  assertEquals(stdout.trim().split("\n").map((line) => JSON.parse(line).bounds.crashes), [0]);
+  const { stdout } = await ovid(["explore", grid, "--crashes", "1", "--states", "20", "--json"]);
+  const rounds = stdout.trim().split("\n").map((line) => JSON.parse(line).bounds);
+  assertEquals(rounds.map(({ losses, timers, crashes }) => [losses, timers, crashes]), [[0, 0, 1]]);
 });
 
 Deno.test("ovid sim --guided: finds a deep bug, and prints a command that repeats and shrinks it", async () => {
