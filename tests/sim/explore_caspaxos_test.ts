@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { fromFileUrl } from "@std/path";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import caspaxos from "../../examples/caspaxos/caspaxos.ts";
 import { gridSubject, noFaults } from "../../sim/explore/grid.ts";
@@ -27,18 +28,22 @@ function subjectOf(definition: AgentDefinition, to: string[]) {
   }, { clients: 2, requests: 1 });
 }
 
+type State = typeof caspaxos extends AgentDefinition<infer S> ? S : never;
+
 /** Its acceptors repeat a promise, which is safe only while no two rounds have the same ballot. */
-const repeating: typeof caspaxos = {
+const repeating: AgentDefinition = {
   ...caspaxos,
   on: {
     ...caspaxos.on,
     prepare(state, prepare, ctx) {
-      const { key, ballot } = prepare;
-      const slot = state.durable.slots.get(key);
+      const { key, ballot } = fieldsOf(prepare);
+      const slot = (state as State).durable.slots.get(String(key));
       if (slot === undefined || String(slot.promised) !== String(ballot)) {
         return caspaxos.on.prepare?.(state, prepare, ctx);
       }
-      ctx.reply({ type: "promise", key, ballot, accepted: slot.accepted, register: slot.register });
+      const { accepted, register } = slot;
+      (ctx as { reply(message: object): void })
+        .reply({ type: "promise", key, ballot, accepted, register });
     },
   },
 };

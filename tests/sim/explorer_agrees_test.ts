@@ -68,7 +68,7 @@ function exploredOutcomes(subject: GridSubject, parts: GridSimulation, traits: T
 
 /** Runs a seed with the case's kind of fault. The run is short, so that its calls overlap. */
 function simulate(scenario: Scenario, traits: Traits, seed: number) {
-  const kept = traits.fault === "kill" ? ["kill", "reorder"] : [traits.fault];
+  const kept: unknown[] = traits.fault === "kill" ? ["kill", "reorder"] : [traits.fault];
   return runScenario({ ...scenario, calmMs: 0, safetyMs: [2, 12] }, BigInt(seed), {
     brief: true,
     changes: {
