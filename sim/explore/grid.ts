@@ -152,16 +152,15 @@ function boundsOf(
     ...losses === 0 ? [] : [{ ...noFaults, losses }],
     ...crashes === 0 ? [] : [{ ...noFaults, crashes }],
   ];
-  const timers = { ...noFaults, timers: 3 };
+  const once = repeats && { once: true };
   return {
     bounds: { losses, timers: 2, crashes, depth: 100, states: 500_000 },
     rounds: [
       // Repeated requests multiply the states, and most failures need none.
       ...repeats ? simple.map((bounds) => ({ ...bounds, once: true })) : [],
       ...simple,
-      ...repeats ? [{ ...timers, once: true }] : [],
-      timers,
-      { ...noFaults, crashes, draws: 1 },
+      { ...noFaults, timers: 3, ...once },
+      { ...noFaults, crashes, draws: 1, ...once },
     ],
   };
 }
