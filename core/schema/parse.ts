@@ -1,7 +1,7 @@
 // What a handler gets: the output of a schema, with the fields that the schema does not name. Most libraries drop those,
 // but agents rely on them, as when one passes on a message of a newer sender.
 
-import { type Fields, isFields } from "../data/data.ts";
+import { type Fields, isFields, setProperty } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { quickCheck } from "./quick_check.ts";
 import { type Schema, validate, type Validation } from "./schema.ts";
@@ -80,15 +80,22 @@ function restoredFields(
   output: Fields,
   mayDiffer: boolean,
 ): Fields {
+  const fields: Fields = {};
   // In the order in which they were sent.
-  const fields = Object.entries(input).flatMap(([name, sent]) => {
-    if (!Object.hasOwn(output, name)) return isNamed(node, name) ? [] : [[name, sent]];
+  for (const name of Object.keys(input)) {
+    const sent = input[name];
+    if (!Object.hasOwn(output, name)) {
+      if (!isNamed(node, name)) setProperty(fields, name, sent);
+      continue;
+    }
     const schema = node.kind === "object" &&
       (node.fields.get(name)?.schema ?? node.signatures[0]?.value);
     const read = output[name];
     const isReplaced = mayDiffer && !isAlike(sent, read);
-    return [[name, isReplaced ? read : restored(schema, sent, read, mayDiffer)]];
-  });
-  const added = Object.entries(output).filter(([name]) => !Object.hasOwn(input, name));
-  return Object.fromEntries([...fields, ...added]);
+    setProperty(fields, name, isReplaced ? read : restored(schema, sent, read, mayDiffer));
+  }
+  for (const name of Object.keys(output)) {
+    if (!Object.hasOwn(input, name)) setProperty(fields, name, output[name]);
+  }
+  return fields;
 }
