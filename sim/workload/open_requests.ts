@@ -3,14 +3,14 @@
 // legitimately wait for an alarm, or for a request that never comes.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { ledgerOf, workIn } from "../../core/host/records/ledger.ts";
 import { readCaller } from "../../core/host/requests/requests.ts";
 import { agentId } from "../../core/id.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
 import type { Play, Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
-import { runningAt } from "../world/workflow_runs.ts";
+import { placesIn, runningAt } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts";
 
@@ -156,7 +156,7 @@ function describeOwed(request: OpenRequest | undefined): string | undefined {
 }
 
 function keptCallers(world: World): Set<string> {
-  const states = [...world.grid.agents.values()].map((entry) => runningAt(world, entry)?.state);
+  const states = placesIn(world.grid).map(({ entry }) => runningAt(world, entry)?.state);
   return callersKeptIn(states, world.activities.states.values());
 }
 
@@ -170,20 +170,30 @@ export function callersKeptIn(
   states: Iterable<object | undefined>,
   outside: Iterable<unknown>,
 ): Set<string> {
-  const parts = new Set<unknown>(outside);
-  for (const state of states) {
-    if (state === undefined) continue;
-    parts.add(state).add(fieldsOf(state).durable).add([...workIn(ledgerOf(state))]);
-  }
   const kept = new Set<string>();
-  for (const part of parts) {
-    const { agent, number, answer, isGivenUp } = fieldsOf(readCaller(part) ?? part);
+  const keepIfCaller = (part: unknown): void => {
+    const { agent, number, answer } = fieldsOf(part);
     if (typeof agent === "string" && typeof number === "number" && answer !== undefined) {
       kept.add(`${agent} ${number}`);
     }
-    if (typeof part !== "object" || part === null || isGivenUp === true) continue;
-    const isCollection = part instanceof Map || part instanceof Set || Array.isArray(part);
-    for (const inner of isCollection ? part : Object.entries(part).flat()) parts.add(inner);
+  };
+  const objects = new Set<object>();
+  const add = (part: unknown): void => {
+    if (isObject(part)) objects.add(part);
+    else keepIfCaller(readCaller(part));
+  };
+  for (const state of outside) add(state);
+  for (const state of states) {
+    if (state === undefined) continue;
+    [state, fieldsOf(state).durable, ...workIn(ledgerOf(state))].forEach(add);
+  }
+  for (const object of objects) {
+    keepIfCaller(object);
+    if (fieldsOf(object).isGivenUp === true) continue;
+    if (object instanceof Set || Array.isArray(object)) object.forEach(add);
+    else {
+      for (const pair of object instanceof Map ? object : Object.entries(object)) pair.forEach(add);
+    }
   }
   return kept;
 }

@@ -4,14 +4,14 @@
 import { awaitsNextStart } from "../../core/contract/next_start.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { plural } from "../../core/text/wording.ts";
-import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import { hangTimer } from "../../core/host/work/attempt_times.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/records/ledger.ts";
 import { rateTimer } from "../../core/host/work/rate_limit.ts";
 import { dueTimer } from "../../core/host/work/work.ts";
 import type { AgentId } from "../../core/id.ts";
-import { describeGroup, groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
+import { describeGroup, shardIn } from "../../core/grid/parts.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { describeWork } from "../world/service_words.ts";
@@ -21,7 +21,7 @@ import { isMajority } from "../../core/grid/majority.ts";
 import { checkResultsKept, type LocatedAgent, RetryWatch } from "../checks/work_checks.ts";
 import { type AwaitedWork, waitsOf } from "../checks/work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
-import { isRetention, runningAt } from "../world/workflow_runs.ts";
+import { isRetention, placesIn, runningAt } from "../world/workflow_runs.ts";
 import { SkipBudget } from "./skip_budget.ts";
 import { innerViewOf } from "../../core/host/inner_view.ts";
 
@@ -262,14 +262,18 @@ export class PendingWatch {
    * agent.
    */
   #isElecting(runners: readonly LocatedAgent[]): boolean {
-    const executors = [...this.#grid.agents.values()].filter(({ type, box }) =>
-      roleOf(type) === "executor" && this.#core?.includes(box)
-    );
-    return Map.groupBy(executors, ({ id }) => groupOf(id)).entries().some(([group, own]) => {
+    return placesIn(this.#grid).some(({ group, entry }) => {
+      if (group === undefined || !this.#core?.includes(entry.box)) return false;
       if (runners.some(({ name }) => name === group) || !this.#canRun(group)) return false;
       // An agent that has stopped itself has an acting executor, and never runs again.
-      return !own.some(({ id }) => innerViewOf(this.#world.inspect(id))?.isActing);
+      return !this.#executorsOf(group).some(({ id, box }) =>
+        this.#core?.includes(box) && innerViewOf(this.#world.inspect(id))?.isActing
+      );
     });
+  }
+
+  #executorsOf(name: string): AgentEntry[] {
+    return placesIn(this.#grid).filter(({ group }) => group === name).map(({ entry }) => entry);
   }
 
   /** Whether a workflow still loops, a while after all was answered. */
@@ -390,7 +394,8 @@ export class PendingWatch {
   runners(): LocatedAgent[] {
     const runners = this.#runnersOn(this.#core);
     for (const { name, state } of runners.values()) {
-      if (ledgerOf(state) !== undefined) this.#services.add(name);
+      // Reading the ledger of a store reads its rows.
+      if (!this.#services.has(name) && ledgerOf(state) !== undefined) this.#services.add(name);
     }
     for (const name of this.#services) {
       // Stop waiting for a service that has ended, or is left without a quorum.
@@ -410,23 +415,22 @@ export class PendingWatch {
 
   #runnersOn(boxes: readonly string[] | undefined): Map<string, LocatedAgent> {
     const runners = new Map<string, LocatedAgent>();
-    for (const entry of this.#grid.agents.values()) {
+    for (const { entry, agent, group } of placesIn(this.#grid)) {
       const { id, box } = entry;
       const running = boxes?.includes(box) === false ? undefined : runningAt(this.#world, entry);
       if (running === undefined) continue;
-      const { host, term } = running;
-      const name = host ? groupOf(id) : id;
+      const { definition, state, term, isCommitted, host } = running;
+      const name = group ?? id;
       if ((runners.get(name)?.term ?? 0) > term) continue;
       const timers = () =>
-        host?.timers ?? this.#world.hostOf(id)?.timers.filter(({ agent }) => agent === id) ?? [];
-      runners.set(name, { agent: ownNameOf(entry), name, box, timers, ...running });
+        host?.timers ?? this.#world.hostOf(id)?.timers.filter((timer) => timer.agent === id) ?? [];
+      runners.set(name, { agent, name, box, timers, definition, state, term, isCommitted, host });
     }
     return runners;
   }
 
   #canRun(name: string): boolean {
-    const all = [...this.#grid.agents.values()]
-      .filter(({ id, type }) => roleOf(type) === "executor" && groupOf(id) === name);
+    const all = this.#executorsOf(name);
     const inCore = all.filter(({ box }) => this.#core?.includes(box));
     if (all.length > 0) return isMajority(inCore.length, all.length);
     // A grid change has removed the agent.

@@ -7,7 +7,8 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type AgentEntry, type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
-import { roleOf } from "../../core/grid/parts.ts";
+import { groupOf, roleOf } from "../../core/grid/parts.ts";
+import type { AgentId } from "../../core/id.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
 import { inHandlers, muted, takeRefusal } from "./ambient.ts";
 import type { World } from "./world.ts";
@@ -22,16 +23,39 @@ export interface RunningAgent {
   /** Whether the agent's group has committed all of its steps; true on a single box. */
   readonly isCommitted: boolean;
   /** The inner host in which the executor runs the agent; undefined on a single box. */
-  readonly host?: Host;
+  readonly host?: Host | undefined;
 }
 
-/** Whether an entry is an agent of the grid file, or an executor of one. */
-export const runsOwnCode = ({ type }: AgentEntry): boolean =>
-  (roleOf(type) ?? "executor") === "executor";
+/** An entry that may run an agent of the grid file: that agent itself, or an executor of it. */
+export interface Place {
+  readonly entry: AgentEntry;
+  /** The agent's name in the grid file. */
+  readonly agent: AgentId;
+  /** The executor's group; undefined on a single box. */
+  readonly group: string | undefined;
+}
+
+const runsOwnCode = ({ type }: AgentEntry): boolean => (roleOf(type) ?? "executor") === "executor";
+
+/** By the agents of a grid, which never change. Checks look at all places after most events. */
+const places = new WeakMap<Grid["agents"], readonly Place[]>();
+
+/** The places of all agents of the grid file, in the order of the grid. */
+export function placesIn({ agents }: Grid): readonly Place[] {
+  return places.getOrInsertComputed(
+    agents,
+    () =>
+      [...agents.values()].filter(runsOwnCode).map((entry) => ({
+        entry,
+        agent: ownNameOf(entry),
+        group: roleOf(entry.type) && groupOf(entry.id),
+      })),
+  );
+}
 
 /** The entries that may run an agent of the grid file. */
-export const placesOf = ({ agents }: Grid, agent: string | undefined): AgentEntry[] =>
-  [...agents.values()].filter((entry) => runsOwnCode(entry) && ownNameOf(entry) === agent);
+export const placesOf = (grid: Grid, agent: string | undefined): AgentEntry[] =>
+  placesIn(grid).filter((place) => place.agent === agent).map(({ entry }) => entry);
 
 /** The agent of the grid file that an entry runs now. */
 export function runningAt(world: World, entry: AgentEntry): RunningAgent | undefined {
