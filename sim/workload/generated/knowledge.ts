@@ -235,7 +235,7 @@ function progressFacts({ expectation }: KnownEntity, about: readonly string[]): 
 /** What the entities of an agent are, such as `["listing"]`. */
 export function entitySubjectOf(
   { keyedBy = "", type }: Pick<AgentDefinition, "keyedBy" | "type">,
-): string[] {
+): readonly string[] {
   const subject = subjectOf(keyedBy);
   return subject.length > 0 ? subject : subjectOf(type);
 }

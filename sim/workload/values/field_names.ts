@@ -1,26 +1,28 @@
 // What the name of a field says about its value. Schemas do not tell an id from a title, nor which
 // ids belong together.
 
-/** A cache of the words in field names. Each request needs the words for all known values. */
-const words = new Map<string, readonly string[]>();
-const wordsMax = 10_000;
+/** How many names each function of `cached` remembers. */
+const namesMax = 10_000;
+
+/** Caches a function of a name alone. Each step and each request asks it for all known values. */
+function cached<T>(read: (field: string) => T): (field: string) => T {
+  const known = new Map<string, T>();
+  return (field) => {
+    if (known.size >= namesMax) known.clear();
+    return known.getOrInsertComputed(field, read);
+  };
+}
 
 /**
  * The words of a name, each in lower case and in the singular: `expectedVersions` has "expected"
  * and "version".
  */
-function wordsOf(field: string): readonly string[] {
-  if (words.size >= wordsMax) words.clear();
-  return words.getOrInsertComputed(
-    field,
-    () =>
-      (field.match(/[A-Z]{2,}s?(?![a-z])|[A-Za-z][a-z]*/g) ?? [])
-        .map((word) => word.toLowerCase().replace(/(?<=..)ies$/, "y").replace(/(?<=.[^su])s$/, "")),
-  );
-}
+const wordsOf = cached((field): readonly string[] =>
+  (field.match(/[A-Z]{2,}s?(?![a-z])|[A-Za-z][a-z]*/g) ?? [])
+    .map((word) => word.toLowerCase().replace(/(?<=..)ies$/, "y").replace(/(?<=.[^su])s$/, ""))
+);
 
-const hasEnding = (pattern: RegExp) => (field: string): boolean =>
-  pattern.test(wordsOf(field).join("_"));
+const hasEnding = (pattern: RegExp) => cached((field) => pattern.test(wordsOf(field).join("_")));
 
 /** Whether a field has a time of day. */
 export const isTime: (field: string) => boolean = hasEnding(
@@ -45,9 +47,9 @@ export const isLarge = (field: string): boolean =>
 export const isBirth = (field: string): boolean => /birth|born|^dob$/i.test(field);
 
 /** What a field is about: `listing` for `listingId`. Empty for a plain `id`. */
-export function subjectOf(field: string): string[] {
-  return wordsOf(field).filter((word) => !/^(id|key|uuid)$/.test(word));
-}
+export const subjectOf: (field: string) => readonly string[] = cached((field) =>
+  wordsOf(field).filter((word) => !/^(id|key|uuid)$/.test(word))
+);
 
 /** From 0 to 1: how likely two fields with these subjects have the same kind of value. */
 export function likenessOf(first: readonly string[], second: readonly string[]): number {
