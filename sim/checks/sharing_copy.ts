@@ -53,26 +53,33 @@ function copyArray(value: unknown[], earlier: unknown[], path: object[]): unknow
 
 function copyFields(value: Fields, earlier: Fields, path: object[]): Fields {
   let copy: Fields | undefined;
-  let isEqual = true;
   const keys = Object.keys(earlier);
   let count = 0;
   for (const key in value) {
     const isKnown = keys[count++] === key || Object.hasOwn(earlier, key);
     const before = isKnown ? earlier[key] : undefined;
-    let part = value[key];
-    if (isObject(part)) part = (copy ??= { ...value })[key] = sharingCopy(part, before, path);
-    isEqual &&= isKnown && Object.is(part, before);
+    const part = sharingCopy(value[key], before, path);
+    if (!isKnown || !Object.is(part, before)) (copy ??= withPartsOf(earlier, value))[key] = part;
   }
-  return isEqual && count === keys.length ? earlier : copy ?? { ...value };
+  return copy ?? (count === keys.length ? earlier : withPartsOf(earlier, value));
+}
+
+/** An object with the keys of `value`, and the parts of `earlier` wherever that has the key too. */
+function withPartsOf(earlier: Fields, value: Fields): Fields {
+  const copy = { ...value };
+  for (const key in copy) if (Object.hasOwn(earlier, key)) copy[key] = earlier[key];
+  return copy;
 }
 
 function copyMap<K>(value: Map<K, unknown>, earlier: Map<K, unknown>, path: object[]): unknown {
-  const changed = new Map<K, unknown>();
+  let changed: Map<K, unknown> | undefined;
   for (const [key, part] of value) {
     const before = earlier.get(key);
     const copy = sharingCopy(part, before, path);
-    if (!Object.is(copy, before) || !earlier.has(key)) changed.set(key, copy);
+    if (!Object.is(copy, before) || !earlier.has(key)) (changed ??= new Map()).set(key, copy);
   }
-  if (changed.size === 0 && value.size === earlier.size) return earlier;
-  return new Map(value.keys().map((key) => [key, (changed.has(key) ? changed : earlier).get(key)]));
+  if (changed === undefined && value.size === earlier.size) return earlier;
+  const copy = new Map<K, unknown>();
+  for (const key of value.keys()) copy.set(key, (changed?.has(key) ? changed : earlier).get(key));
+  return copy;
 }

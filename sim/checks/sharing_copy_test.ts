@@ -28,3 +28,13 @@ Deno.test("sharingCopy() shares unchanged parts, and ends at a circular referenc
   assertEquals([first.log.length, second.log.length], [1, 2]);
   assertStrictEquals(second.log[0], first.log[0]);
 });
+
+Deno.test("sharingCopy() holds no object of its value, whichever fields have changed", () => {
+  const earlier = { a: [1], b: [2], c: [3] };
+  for (const value of [{ a: [1], b: [9], c: [3] }, { c: [3], a: [1] }, { d: [4], a: [1] }]) {
+    const copy = sharingCopy(value, earlier);
+    assertEquals(Object.entries(copy), Object.entries(value));
+    assertStrictEquals(copy.a, earlier.a);
+    for (const key in value) assert(copy[key] !== value[key], key);
+  }
+});
