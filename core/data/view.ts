@@ -235,7 +235,10 @@ const viewsOf = (list: unknown): unknown[] => (list as unknown[]).map((item) => 
 const iteratorPrototype: object = Object.getPrototypeOf(Object.getPrototypeOf([].values()));
 
 /** Like a built-in iterator, and unlike a generator, the result has no `return`, so a `break` does not end it. */
-function eachView(items: unknown, show: (item: unknown) => unknown): IterableIterator<unknown> {
+export function eachView(
+  items: unknown,
+  show: (item: unknown) => unknown,
+): IterableIterator<unknown> {
   const inner = (items as Iterable<unknown>)[Symbol.iterator]();
   const outer: IterableIterator<unknown> = Object.create(iteratorPrototype);
   outer.next = () => {

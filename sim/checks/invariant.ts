@@ -9,18 +9,20 @@ import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
-import { groupOf, roleOf } from "../../core/grid/parts.ts";
+import { roleOf } from "../../core/grid/parts.ts";
 import { isCodeError, validateAnswer, ViewError } from "./code_errors.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
-import { ReadOnly } from "./read_only.ts";
+import { ReadOnly, withBuiltInsForViews } from "./read_only.ts";
 import { statesAround, statesToShow } from "./shown_states.ts";
 import { CommittedSteps, type WorldWithSteps } from "./committed_steps.ts";
 import { describeView, type Shown, type StepReport, StepReports } from "./step_reports.ts";
 import type { AnsweredRequest, EntityChange, RequestTypeOf } from "./step_views.ts";
-import { ownValue } from "../../core/data/record.ts";
+import { fieldsOf, ownValue } from "../../core/data/record.ts";
+import { sourceOf } from "../../core/data/view_source.ts";
 import { StateChanges, watchSyncs } from "./state_changes.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
+import { placesIn } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { outsideHandlers } from "../../core/in_handlers.ts";
 import type { FailureCause } from "../world/failure.ts";
@@ -613,7 +615,7 @@ export class InvariantWatch {
     let place: string | undefined;
     let isBug = true;
     try {
-      const answer = this.#readOnly.withCloning(look);
+      const answer = withBuiltInsForViews(look);
       const misuse = validateAnswer(answer, part);
       if (misuse === undefined) return answer;
       if (answer instanceof Promise) answer.catch(() => {});
@@ -669,13 +671,12 @@ export class InvariantWatch {
         ...this.#leftOut.has(id) && { isLeftOut: true },
       }
     );
-    const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
-      const found = scene.agents().filter((each) => each.type === type).map(show);
+    const ofType = ({ type }: { readonly type: string }, level: number) => {
+      const found = scene.agents().filter((each) => each.type === type);
       // Finding no agent is fine, since its box may be down.
       if (found.length === 0) requireType(world, type);
       const areOwn = found.every(({ id }) => this.#isOwn(id as AgentId));
-      // The cast is safe: agents of this definition's type have its type of state.
-      return this.#reads(areOwn ? level : reading.anything, found as readonly AgentView<S>[]);
+      return this.#reads(areOwn ? level : reading.anything, found);
     };
     const unwatched = <T>(value: T) => this.#reads(reading.anything, value);
     return {
@@ -688,14 +689,19 @@ export class InvariantWatch {
       get agents() {
         return unwatched(agents ??= scene.agents().map(show));
       },
-      of: (definition) => ofType(definition, reading.synced),
-      entities<D>(definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>) {
+      // The cast is safe: agents of this definition's type have its type of state.
+      of: <S>(definition: AgentDefinition<S>) =>
+        ofType(definition, reading.synced).map(show) as readonly AgentView<S>[],
+      entities: <D>(definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>) => {
         if (definition.keyedBy === undefined) {
           throw new ViewError(`the type "${definition.type}" has no keyedBy`);
         }
         const entities = new Map<string, unknown>();
         for (const { state } of ofType(definition, reading.states)) {
-          for (const [key, entity] of state.durable) entities.set(key, entity);
+          const durable = sourceOf(fieldsOf(state).durable) as ReadonlyMap<string, unknown>;
+          for (const [key, entity] of durable.entries()) {
+            entities.set(key, this.#readOnly.show(entity));
+          }
         }
         return entities as Map<string, DeepReadonly<D>>;
       },
@@ -739,17 +745,15 @@ export class InvariantWatch {
    */
   #replicated(): Placed[] {
     const views = new Map<string, Placed>();
-    for (const entry of this.#grid.agents.values()) {
-      const { id: executor, type, box } = entry;
-      const running = roleOf(type) === "executor"
-        ? agentIn(this.#world.inspect(executor))
-        : undefined;
+    for (const { entry, group } of placesIn(this.#grid)) {
+      const { id: executor, box } = entry;
+      const running = group === undefined ? undefined : agentIn(this.#world.inspect(executor));
       if (running === undefined) continue;
       const since = this.sinceOf(entry);
-      const shard = `${groupOf(executor)} ${since}`;
+      const shard = `${group} ${since}`;
       if ((this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, isCommitted: synced } = running;
-      const view = this.#sight(running, { id, box, name: groupOf(executor), synced });
+      const view = this.#sight(running, { id, box, name: group, synced });
       this.#terms.set(shard, term);
       if (view === undefined) views.delete(shard);
       else views.set(shard, [view, since]);

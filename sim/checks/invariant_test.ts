@@ -4,7 +4,7 @@ import { encodeData } from "../../core/data/data.ts";
 import { viewOf } from "../../core/data/view.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineInvariant, type Invariant, InvariantWatch, type View } from "./invariant.ts";
-import { ReadOnly } from "./read_only.ts";
+import { ReadOnly, withBuiltInsForViews } from "./read_only.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { World } from "../world/world.ts";
 
@@ -192,6 +192,7 @@ Deno.test("defineInvariant() refuses an invariant without checks, and a check th
 function sample() {
   return {
     list: [3, 1, 2],
+    items: [{ id: 1 }, { id: 2 }],
     map: new Map([["a", { tags: ["x"] }]]),
     set: new Set([{ id: 1 }]),
     bytes: Uint8Array.of(1, 2),
@@ -244,6 +245,18 @@ Deno.test("ReadOnly.show() refuses every way to change the state", () => {
     () => shown.list.push(4),
     () => shown.list.sort(),
     () => shown.list[0] = 9,
+    () => shown.items.forEach((item) => item.id++),
+    () => shown.items.map((item) => item.id++),
+    () => shown.items.filter(() => true)[0].id++,
+    () => shown.items.toSorted()[0].id++,
+    () => shown.items.flatMap((item) => [item])[0].id++,
+    () => shown.items.reduce((item) => item).id++,
+    () => [...shown.items][0].id++,
+    () => [...shown.map][0][1].tags.pop(),
+    () =>
+      withBuiltInsForViews(() =>
+        JSON.stringify(shown.items, (_key, part) => Array.isArray(part) ? part.reverse() : part)
+      ),
     () => shown.map.set("b", { tags: [] }),
     () => shown.map.clear(),
     () => shown.map.delete("a"),
@@ -300,13 +313,36 @@ Deno.test("structuredClone() copies views, also inside other objects, while clon
   const data = sample();
   const readOnly = new ReadOnly();
   const native = structuredClone;
-  const copy = readOnly.withCloning(() => structuredClone(nested(readOnly.show(data))));
+  const copy = withBuiltInsForViews(() => structuredClone(nested(readOnly.show(data))));
   assertEquals(copy, nested(sample()));
   assertStrictEquals(copy.self, copy);
   copy.parts[0].push(4);
   assertEquals(data, sample());
-  assertThrows(() => readOnly.withCloning(() => structuredClone(() => {})), DOMException);
+  assertThrows(() => withBuiltInsForViews(() => structuredClone(() => {})), DOMException);
   assertStrictEquals(structuredClone, native);
+});
+
+Deno.test("a view reads as its data do, also after they have changed", () => {
+  const data = { ...sample(), big: undefined, when: new Date(5), rows: [[1, "a"], , [2, null]] };
+  const shown = new ReadOnly().show(data);
+  const readings = (state) => [
+    JSON.stringify(state),
+    JSON.stringify({ own: [state.items, state.when] }, ["own", "id"], 1),
+    JSON.stringify(state.items, (key, part) => key === "id" ? -part : part),
+    `${state.rows} ${state.list.join("-")}`,
+    JSON.stringify([[...state.rows], state.rows.flatMap((row) => row), [...state.map]]),
+    state.items.map((item, at, all) => item === all[at] && item === state.items[at]),
+    state.list.reduce((sum, each) => sum + each, 0),
+    state.list.every((each) => each < 4),
+  ];
+  const { stringify } = JSON;
+  for (let round = 0; round < 2; round++) {
+    assertEquals(withBuiltInsForViews(() => readings(shown)), readings(data));
+    data.list.push(7);
+    data.items[0].id++;
+  }
+  assertThrows(() => withBuiltInsForViews(() => JSON.stringify(1n)), TypeError);
+  assertStrictEquals(JSON.stringify, stringify);
 });
 
 Deno.test("an invariant may clone what it sees", () => {
