@@ -15,7 +15,7 @@ export interface Axis {
 }
 
 /** One value of each axis, in their order. */
-export type Point = readonly (readonly [name: string, value: Json])[];
+export type SweepPoint = readonly (readonly [name: string, value: Json])[];
 
 /** The most points of a sweep. */
 const pointsMax = 1000;
@@ -152,16 +152,16 @@ export function parseAxis(text: string): Axis {
  *
  * @throws {RangeError} if a name is repeated, or there are too many.
  */
-export function pointsOf(axes: readonly Axis[]): Point[] {
+export function pointsOf(axes: readonly Axis[]): SweepPoint[] {
   const twice = axes.find(({ name }, at) => axes.findIndex((each) => each.name === name) < at);
   if (twice) throw new RangeError(`Cannot vary ${twice.name} twice. List all its values at once`);
   const count = axes.reduce((product, { values }) => product * values.length, 1);
   if (count > pointsMax) {
     throw new RangeError(`Cannot sweep ${count} combinations, expected at most ${pointsMax}`);
   }
-  return axes.reduce<Point[]>(
+  return axes.reduce<SweepPoint[]>(
     (points, { name, values }) =>
-      points.flatMap((point) => values.map((value): Point => [...point, [name, value]])),
+      points.flatMap((point) => values.map((value): SweepPoint => [...point, [name, value]])),
     [[]],
   );
 }
@@ -169,10 +169,10 @@ export function pointsOf(axes: readonly Axis[]): Point[] {
 export const formatValue = (value: Json): string =>
   typeof value === "string" ? value : JSON.stringify(value);
 
-export const formatPoint = (point: Point): string[] =>
+export const formatPoint = (point: SweepPoint): string[] =>
   point.map(([name, value]) => `${name}=${formatValue(value)}`);
 
-/** The agent and the path within its attrs that `AGENT.ATTR` names; undefined if it is none of `agents`. */
+/** The agent and the path within its attrs that `AGENT.ATTR` names; undefined if `agents` lacks that agent. */
 export function attrIn(
   name: string,
   agents: readonly string[],
@@ -192,7 +192,7 @@ export const withValue = (text: string, [path, value]: Edit): string =>
  * @param text A valid grid whose agents stand under `agents`.
  * @throws {RangeError} if the grid has no such setting.
  */
-export function withPoint(text: string, point: Point): string {
+export function withPoint(text: string, point: SweepPoint): string {
   return point.reduce((before, [name, value]) => {
     const grid: WrittenGrid = JSON.parse(before);
     const [setting, entry] = settingOf(name) ?? [];

@@ -2,10 +2,10 @@
 
 import { ownValue } from "../../core/data/record.ts";
 import { compareBytes } from "../../core/id.ts";
-import type { Sample } from "./sample.ts";
+import type { RunSample } from "./sample.ts";
 import type { Tally } from "./traffic.ts";
 
-type Runs = readonly Sample[];
+type Runs = readonly RunSample[];
 
 export interface Figure {
   /** Its name in CSV and JSON. */
@@ -47,7 +47,7 @@ const namesIn = (records: readonly object[]): string[] =>
 
 type Described = Omit<Figure, "of">;
 
-const total = (figure: Described, of: (run: Sample) => number): Figure => ({
+const total = (figure: Described, of: (run: RunSample) => number): Figure => ({
   ...figure,
   isSum: true,
   of: (runs) => sum(runs.map(of)),

@@ -7,10 +7,10 @@ import { type Changes, exposureOf } from "../search/plan.ts";
 import { runScenario, type RunVerdict, type SeedRunOptions } from "../search/run.ts";
 import type { Play, Scenario, Stage } from "../search/scenario.ts";
 import { MessageLog } from "./causes.ts";
-import { divideTraffic, kindOf, type Traffic } from "./traffic.ts";
+import { divideTraffic, kindOf, type RunTraffic } from "./traffic.ts";
 
 /** What one run has cost, as JSON. */
-export interface Sample extends Traffic {
+export interface RunSample extends RunTraffic {
   readonly seed: string;
   readonly verdict: RunVerdict;
   readonly failure: string | undefined;
@@ -22,7 +22,7 @@ export interface Sample extends Traffic {
   /** How long the run lasted after its start-up. */
   readonly idleMs: number;
   /**
-   * From the last answer, or from the start if there is none, until each `eventually` held for good;
+   * From the last answer, or from the start of a run without answers, until each `eventually` held for good;
    * undefined without an `eventually`, or if one never held.
    */
   readonly convergenceMs: number | undefined;
@@ -104,7 +104,7 @@ export function sampleRun(
   scenario: Scenario,
   seed: bigint,
   { changes = {}, progress }: { changes?: Changes } & Pick<SeedRunOptions, "progress"> = {},
-): Sample {
+): RunSample {
   // A seed may run several times, and the last run counts.
   let meter: Meter | undefined;
   let calls: readonly Call[] = [];

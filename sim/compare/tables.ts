@@ -2,13 +2,13 @@
 
 import { formatValue } from "./axes.ts";
 import { type Figure, formatFigure } from "./figures.ts";
-import { type Comparison, failuresOf, type Measurement, verdictOf } from "./results.ts";
+import { failuresOf, type Measurement, type SweepResults, verdictOf } from "./results.ts";
 
 /** The first row has the headings. */
-export type Table = readonly (readonly string[])[];
+export type TextTable = readonly (readonly string[])[];
 
 /** A column for each protocol, and a row for each figure. */
-export function figuresTable({ figures, measurements }: Comparison): Table {
+export function figuresTable({ figures, measurements }: SweepResults): TextTable {
   const row = (label: string, cell: (each: Measurement) => string) => [
     label,
     ...measurements.map(cell),
@@ -27,7 +27,7 @@ export function figuresTable({ figures, measurements }: Comparison): Table {
 }
 
 /** A row for each protocol and point, with the chief figures of which any row has samples. */
-export function sweepTable(comparison: Comparison): Table {
+export function sweepTable(comparison: SweepResults): TextTable {
   const { figures, measurements } = comparison;
   const shown = figures.filter(({ heading, of }) =>
     heading !== undefined && measurements.some(({ runs }) => of(runs) !== undefined)
@@ -36,18 +36,18 @@ export function sweepTable(comparison: Comparison): Table {
 }
 
 /** A row for each protocol and point, with all figures as plain numbers, or empty without samples. */
-export function numbersTable(comparison: Comparison): Table {
+export function numbersTable(comparison: SweepResults): TextTable {
   const format = (_: Figure, value: number | undefined) =>
     value === undefined ? "" : String(Number(value.toFixed(3)));
   return rowsOf(comparison, comparison.figures, ({ id }) => id, format);
 }
 
 function rowsOf(
-  { axes, measurements }: Comparison,
+  { axes, measurements }: SweepResults,
   figures: readonly Figure[],
   headingOf: (figure: Figure) => string,
   format: (figure: Figure, value: number | undefined) => string,
-): Table {
+): TextTable {
   return [
     ["protocol", ...axes.map(({ name }) => name), "failed", ...figures.map(headingOf)],
     ...measurements.map((each) => [

@@ -13,7 +13,7 @@ export interface Tally {
   bytes: number;
 }
 
-export interface Traffic {
+export interface RunTraffic {
   /** The messages between nodes, by the kind of their operation. */
   readonly kinds: { readonly [kind: string]: Tally };
   /** The messages of operations from and to their clients. */
@@ -39,7 +39,7 @@ export function divideTraffic(
   messages: readonly SentMessage[],
   calls: readonly Call[],
   { nodes, readyUs }: { readonly nodes: ReadonlySet<string>; readonly readyUs: number },
-): Traffic {
+): RunTraffic {
   const parts = {
     ofClients: emptyTally(),
     unrecorded: emptyTally(),

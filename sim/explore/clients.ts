@@ -8,7 +8,7 @@ import { agentId } from "../../core/id.ts";
 import type { Call } from "../checker/history.ts";
 import type { Sizes } from "../search/scenario.ts";
 import { noEffect } from "../workload/template.ts";
-import type { Asked, CallOutcome, Conduct, Workload } from "../workload/workload.ts";
+import type { Asked, CallEnding, Conduct, Workload } from "../workload/workload.ts";
 import type { Act, Allowance } from "./explore.ts";
 import { at, Interner } from "./numbered.ts";
 import type { BoxState, BoxStep } from "./state.ts";
@@ -26,14 +26,14 @@ export interface SeenCall {
   /** The requests of the judged calls that had their answers when this call began. */
   readonly follows: readonly number[];
   /** With `leftOpen`, the client has gone on to its next request, but still takes the answer. */
-  readonly status: "awaited" | "leftOpen" | Exclude<CallOutcome["kind"], "violation">;
+  readonly status: "awaited" | "leftOpen" | Exclude<CallEnding["kind"], "violation">;
   /** How often the client has sent the request; 0 once the call has ended. */
   readonly copies: number;
   readonly result?: Json;
 }
 
 /** The calls of each client so far. */
-export type Calls = readonly (readonly SeenCall[])[];
+export type SeenCalls = readonly (readonly SeenCall[])[];
 
 /** Whether the client still takes an answer to this call. */
 export const isOpen = ({ status }: SeenCall): boolean =>
@@ -58,7 +58,7 @@ export class ExploredClients {
   }
 
   /** The calls before any client has made one. */
-  get noCalls(): Calls {
+  get noCalls(): SeenCalls {
     return Array.from({ length: this.#sizes.clients }, () => []);
   }
 
@@ -83,7 +83,7 @@ export class ExploredClients {
   }
 
   /** Everything that the clients may do next. */
-  moves(calls: Calls, boxes: readonly BoxState[], allowance: Allowance): Act<Calls>[] {
+  moves(calls: SeenCalls, boxes: readonly BoxState[], allowance: Allowance): Act<SeenCalls>[] {
     return calls.flatMap((_, client) => [
       ...this.#nextRequests(calls, client, boxes, allowance),
       ...allowance.repeats ? this.#repetitions(calls, client, allowance) : [],
@@ -91,11 +91,11 @@ export class ExploredClients {
   }
 
   #nextRequests(
-    calls: Calls,
+    calls: SeenCalls,
     client: number,
     boxes: readonly BoxState[],
     allowance: Allowance,
-  ): Act<Calls>[] {
+  ): Act<SeenCalls>[] {
     let own = at(calls, client);
     if (own.length >= this.#sizes.requests) return [];
     const last = own.at(-1);
@@ -128,7 +128,7 @@ export class ExploredClients {
   }
 
   /** The first repetition of each request is free, and each further one counts as a timer. */
-  #repetitions(calls: Calls, client: number, allowance: Allowance): Act<Calls>[] {
+  #repetitions(calls: SeenCalls, client: number, allowance: Allowance): Act<SeenCalls>[] {
     const own = at(calls, client);
     return own.flatMap((call, turn) => {
       if (!isOpen(call) || (call.copies > 1 && !allowance.timers)) return [];
@@ -147,7 +147,7 @@ export class ExploredClients {
    * The calls after a box's step, which may have answered some or crashed their clients. Returns
    * `before` itself if none has ended.
    */
-  after(before: Calls, step: BoxStep, violated: (what: string) => never): Calls {
+  after(before: SeenCalls, step: BoxStep, violated: (what: string) => never): SeenCalls {
     let calls = before;
     for (const [client, own] of before.entries()) {
       for (const [turn, call] of own.entries()) {
@@ -165,7 +165,7 @@ export class ExploredClients {
   }
 
   /** Turns the calls into a history, with made-up times that keep their order. */
-  historyOf(calls: Calls): Call[] {
+  historyOf(calls: SeenCalls): Call[] {
     const all = calls.flat();
     return calls.flatMap((own, client) =>
       own.flatMap((call): Call[] => {
@@ -206,7 +206,7 @@ export function outcomeIn(
   step: BoxStep,
   { agent, conduct }: ExploredRequest,
   { copies, status }: Pick<SeenCall, "copies" | "status">,
-): CallOutcome | undefined {
+): CallEnding | undefined {
   for (const printed of printedIn(step)) {
     if (printed.agent !== agent) continue;
     const outcome = conduct.outcomeOf(printed.text, { copies, isLate: status === "leftOpen" });

@@ -4,12 +4,12 @@
 
 import { callersKeptIn } from "../workload/open_requests.ts";
 import {
-  type Calls,
   type ExploredClients,
   type ExploredRequest,
   isOpen,
   outcomeIn,
   type SeenCall,
+  type SeenCalls,
 } from "./clients.ts";
 import type { Trial } from "./explore.ts";
 import type { BoxStep } from "./state.ts";
@@ -23,13 +23,13 @@ const furtherRequestsMax = 60;
 /** A state in which nothing is under way. */
 export interface Standstill {
   readonly clients: ExploredClients;
-  readonly calls: Calls;
+  readonly calls: SeenCalls;
   /** The states of the stand-ins. */
   readonly outside: ReadonlyMap<string, unknown>;
   beginTrial(): Trial;
 }
 
-/** Describes the first call whose client will wait for ever; undefined if there is none. */
+/** Describes the first call whose client will wait for ever; undefined if no client will. */
 export function describeDeadlock(standstill: Standstill): string | undefined {
   for (const [client, own] of standstill.calls.entries()) {
     const stuck = own.find((call) => isOpen(call) && isStuck(standstill, client, call));

@@ -6,7 +6,7 @@ import { asNew } from "../../agents/new_group.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { mapValues } from "../../core/data/record.ts";
-import { type Calls, ExploredClients, printedIn } from "./clients.ts";
+import { ExploredClients, printedIn, type SeenCalls } from "./clients.ts";
 import { describeDeadlock } from "./deadlock.ts";
 import { ExploredInvariants } from "./invariants.ts";
 import type { Subject } from "./explore.ts";
@@ -29,7 +29,7 @@ import { attemptsAfter, firstOutside, nextAttempts, type Outside, portsIn } from
 
 /** What the judge remembers. */
 interface GridSeen {
-  readonly calls: Calls;
+  readonly calls: SeenCalls;
   /** The id of what the invariants remember. */
   readonly memories: number;
   /** What each agent has printed; empty unless there are invariants, which may ask for it. */

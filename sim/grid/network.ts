@@ -12,7 +12,7 @@ import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { oneOf, type Path, perhaps, quote } from "../../core/text/wording.ts";
 import { toUs } from "../world/timeline.ts";
-import type { LinkQuality, Topology } from "../world/topology.ts";
+import type { LinkQuality, NetworkTopology } from "../world/topology.ts";
 
 type BoxesByRegion = Record<string, string[]>;
 
@@ -123,7 +123,7 @@ function checkRegionNames(
  *
  * @param boxes The boxes of the grid, without those of clients.
  */
-export function topologyOf(network: NetworkSettings, boxes: readonly string[]): Topology {
+export function topologyOf(network: NetworkSettings, boxes: readonly string[]): NetworkTopology {
   const { regions = {}, links = [], clients } = network;
   assert(!Array.isArray(regions), "the boxes have been dealt to their regions");
   const placed = Object.entries(regions).flatMap(([name, own]) => own.map((box) => [box, name]));

@@ -18,7 +18,7 @@ import {
   type WorldEvent,
 } from "../world/event.ts";
 import { latencyDefault } from "../world/network.ts";
-import { qualityOf, type Topology } from "../world/topology.ts";
+import { type NetworkTopology, qualityOf } from "../world/topology.ts";
 import { askerType } from "../world/plain_grid.ts";
 import { describeRecord } from "../world/service_words.ts";
 import { boxNamerOf } from "../world/box_names.ts";
@@ -61,7 +61,7 @@ export interface LineOptions {
    */
   readonly latency?: Delay | undefined;
   /** The delays that the grid declares, which make no message late. */
-  readonly topology?: Topology | undefined;
+  readonly topology?: NetworkTopology | undefined;
 }
 
 export function protocolLines(

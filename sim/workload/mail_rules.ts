@@ -10,7 +10,7 @@ import { failureType } from "../../core/messages/failure.ts";
 import { retryMsDefault } from "./open_requests.ts";
 import { askerOn, runRefusals, storedRefusals } from "./request_sender.ts";
 import { answersOf, type AnswerTemplates, fill, type Holes, noEffect } from "./template.ts";
-import type { CallOutcome } from "./workload.ts";
+import type { CallEnding } from "./workload.ts";
 
 /**
  * How many requests a client may make in addition to its share, until one is answered after the
@@ -141,7 +141,7 @@ export function outcomeOf(
   filled: FilledRequest,
   reply: AnyMessage,
   progress: Progress,
-): CallOutcome | undefined {
+): CallEnding | undefined {
   if (reply.type === failureType) return outcomeOfFailure(filled, reply, progress);
   const result = resultIn(filled, reply);
   if (result === undefined) return undefined;
@@ -161,7 +161,7 @@ function outcomeOfFailure(
   { request, message, retryMs }: FilledRequest,
   failure: AnyMessage,
   { isDuplicated, isLate }: Progress,
-): CallOutcome {
+): CallEnding {
   if (isLate || endsWait(failure)) return { kind: "unknown" };
   const { why, code, field, isLater } = failure;
   // A refusal for a unique field, or by a run, is an ordinary outcome.

@@ -48,7 +48,7 @@ export interface Asked {
  *
  * @internal
  */
-export type CallOutcome =
+export type CallEnding =
   | { readonly kind: "answered"; readonly result: Json }
   | { readonly kind: "noEffect" }
   | { readonly kind: "unknown" }
@@ -71,7 +71,7 @@ export interface Conduct {
   outcomeOf(
     printed: string,
     call: { readonly copies: number; readonly isLate: boolean },
-  ): CallOutcome | undefined;
+  ): CallEnding | undefined;
   /** Whether the request may stay unanswered, given the callers that agents have stored. */
   isExcused?(kept: () => ReadonlySet<string>): boolean;
 }

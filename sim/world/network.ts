@@ -9,7 +9,7 @@ import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core
 import { type Delay, drawDelay, requireDelay, requireProbability } from "./chance.ts";
 import type { Fate, LinkEvent, Mail } from "./event.ts";
 import type { Load } from "./load.ts";
-import { type LinkQuality, localLink, qualityOf, type Topology } from "./topology.ts";
+import { type LinkQuality, localLink, type NetworkTopology, qualityOf } from "./topology.ts";
 
 /** How a simulated network behaves. */
 export interface NetworkOptions {
@@ -35,7 +35,7 @@ export interface NetworkOptions {
    *
    * @internal
    */
-  readonly topology?: Topology;
+  readonly topology?: NetworkTopology;
 }
 
 /** How many messages are late, and by how much. */

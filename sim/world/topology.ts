@@ -13,7 +13,7 @@ export interface LinkQuality {
 }
 
 /** The quality of every link of a world, as plain data. */
-export interface Topology {
+export interface NetworkTopology {
   /** The region of each box of the grid, or null. Any other box is a client's. */
   readonly regions: { readonly [box: string]: string | null };
   /** The region of all clients; undefined if each is beside whichever box it talks to. */
@@ -27,7 +27,7 @@ export interface Topology {
 /** A link on which nothing is declared. */
 export const localLink: LinkQuality = { latency: undefined, loss: 0 };
 
-export function qualityOf(topology: Topology, from: string, to: string): LinkQuality {
+export function qualityOf(topology: NetworkTopology, from: string, to: string): LinkQuality {
   const [a, b] = [from, to].map((box) => {
     const region = ownValue(topology.regions, box);
     return region === undefined ? topology.clients : region;
@@ -39,7 +39,7 @@ export function qualityOf(topology: Topology, from: string, to: string): LinkQua
 }
 
 /** The longest declared delay of any link, in milliseconds; 0 if none is declared. */
-export function delayMsMaxOf(topology: Topology | undefined): number {
+export function delayMsMaxOf(topology: NetworkTopology | undefined): number {
   const all = topology === undefined ? [] : [topology.otherwise, ...topology.links];
   return Math.max(0, ...all.map(({ latency }) => latency?.maxUs ?? 0)) / 1000;
 }
@@ -50,6 +50,6 @@ export function delayMsMaxOf(topology: Topology | undefined): number {
 const usualDelayMsMax = 50;
 
 /** The factor by which a run's faults and waits must be lengthened for these delays; at least 1. */
-export function slownessOf(topology: Topology | undefined): number {
+export function slownessOf(topology: NetworkTopology | undefined): number {
   return Math.max(1, Math.ceil(delayMsMaxOf(topology) / usualDelayMsMax));
 }

@@ -27,7 +27,7 @@ export interface RunningAgent {
 }
 
 /** An entry that may run an agent of the grid file: that agent itself, or an executor of it. */
-export interface Place {
+export interface AgentPlace {
   readonly entry: AgentEntry;
   /** The agent's name in the grid file. */
   readonly agent: AgentId;
@@ -38,10 +38,10 @@ export interface Place {
 const runsOwnCode = ({ type }: AgentEntry): boolean => (roleOf(type) ?? "executor") === "executor";
 
 /** By the agents of a grid, which never change. Checks look at all places after most events. */
-const places = new WeakMap<Grid["agents"], readonly Place[]>();
+const places = new WeakMap<Grid["agents"], readonly AgentPlace[]>();
 
 /** The places of all agents of the grid file, in the order of the grid. */
-export function placesIn({ agents }: Grid): readonly Place[] {
+export function placesIn({ agents }: Grid): readonly AgentPlace[] {
   return places.getOrInsertComputed(
     agents,
     () =>

@@ -12,7 +12,7 @@ import { init, use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
 import { formatPoint, formatValue } from "../../sim/compare/axes.ts";
 import { type Figure, percentile } from "../../sim/compare/figures.ts";
-import type { Comparison, Measurement } from "../../sim/compare/results.ts";
+import type { Measurement, SweepResults } from "../../sim/compare/results.ts";
 
 use([CustomChart, LineChart, GridComponent, LegendComponent, TitleComponent, SVGRenderer]);
 
@@ -71,7 +71,7 @@ function spreadSeries(dots: readonly Dot[], colour: string): CustomSeriesOption 
 export const titleOf = ({ label, part, unit }: Figure): string =>
   [label, ...part === undefined ? [] : [`: ${part}`], ...unit ? [` (${unit})`] : []].join("");
 
-export function chartSvg(figure: Figure, { axes: [axis], measurements }: Comparison): string {
+export function chartSvg(figure: Figure, { axes: [axis], measurements }: SweepResults): string {
   const isNumeric = axis?.values.every((value) => typeof value === "number") ?? false;
   const xOf = ({ protocol, point: [first] }: Measurement) =>
     first === undefined ? protocol : isNumeric ? Number(first[1]) : formatValue(first[1]);

@@ -4,8 +4,8 @@
 import { plural } from "../../core/text/wording.ts";
 import { escapeXml } from "../../core/text/xml.ts";
 import type { Figure } from "../../sim/compare/figures.ts";
-import { type Comparison, failuresOf } from "../../sim/compare/results.ts";
-import { figuresTable, sweepTable, type Table } from "../../sim/compare/tables.ts";
+import { failuresOf, type SweepResults } from "../../sim/compare/results.ts";
+import { figuresTable, sweepTable, type TextTable } from "../../sim/compare/tables.ts";
 import { chartSvg, spreadShares, titleOf } from "./chart.ts";
 
 const style = `
@@ -20,7 +20,7 @@ th, td { padding: 3px 12px; border-bottom: 1px solid #ccd4dc; text-align: right;
 th:first-child, td:first-child { text-align: left; }`;
 
 /** The figures that have something to show, the chief ones first. */
-function plottedIn({ figures, measurements }: Comparison): Figure[] {
+function plottedIn({ figures, measurements }: SweepResults): Figure[] {
   const valuesOf = ({ of }: Figure) => measurements.map(({ runs }) => of(runs));
   const seen = new Set<string>();
   return figures.filter((figure) => {
@@ -31,19 +31,19 @@ function plottedIn({ figures, measurements }: Comparison): Figure[] {
   }).sort((a, b) => Number(b.heading !== undefined) - Number(a.heading !== undefined));
 }
 
-function plotHtml(figure: Figure, comparison: Comparison): string {
+function plotHtml(figure: Figure, comparison: SweepResults): string {
   const svg = encodeURIComponent(chartSvg(figure, comparison).toWellFormed());
   return `<img alt="${escapeXml(titleOf(figure))}" src="data:image/svg+xml,${svg}">`;
 }
 
-function tableHtml([headings = [], ...rows]: Table): string {
+function tableHtml([headings = [], ...rows]: TextTable): string {
   const rowHtml = (tag: string, cells: readonly string[]) =>
     `<tr>${cells.map((cell) => `<${tag}>${escapeXml(cell)}</${tag}>`).join("")}</tr>`;
   return [rowHtml("th", headings), ...rows.map((row) => rowHtml("td", row))].join("\n");
 }
 
 /** @param command The command that measures the same again. */
-export function plotsPage(comparison: Comparison, command: string): string {
+export function plotsPage(comparison: SweepResults, command: string): string {
   const { axes, measurements } = comparison;
   const protocols = [...new Set(measurements.map(({ protocol }) => protocol))].join(", ");
   const names = axes.map(({ name }) => name).join(", ");

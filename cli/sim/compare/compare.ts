@@ -8,8 +8,13 @@ import { printable } from "../../../core/text/escape.ts";
 import { plural, shellWord } from "../../../core/text/wording.ts";
 import { type Axis, parseAxis, pointsOf } from "../../../sim/compare/axes.ts";
 import { figuresFor } from "../../../sim/compare/figures.ts";
-import { type Comparison, failuresOf, verdictOf } from "../../../sim/compare/results.ts";
-import { figuresTable, numbersTable, sweepTable, type Table } from "../../../sim/compare/tables.ts";
+import { failuresOf, type SweepResults, verdictOf } from "../../../sim/compare/results.ts";
+import {
+  figuresTable,
+  numbersTable,
+  sweepTable,
+  type TextTable,
+} from "../../../sim/compare/tables.ts";
 import { formatChanges, repeatCommand } from "../../../sim/report/repeat_command.ts";
 import { stepsOf } from "../../../sim/scenarios/group/compare.ts";
 import { makePlan } from "../../../sim/search/plan.ts";
@@ -26,7 +31,7 @@ import { print, printError } from "../../shell/output.ts";
 import { InterruptListener } from "../../shell/signals.ts";
 import { readChanges, requirePlan } from "../call.ts";
 import { loadProtocols } from "./protocols.ts";
-import { describeSetup, runSweep, serveSweep, setupsOf, type Sweep } from "./sweep.ts";
+import { describeSetup, runSweep, serveSweep, setupsOf, type SweepPlan } from "./sweep.ts";
 
 /** How many seeds a sweep or a page of plots runs by default, so that it can show their spread. */
 const plottedRuns = 10;
@@ -75,7 +80,7 @@ function readAxis(text: string): Axis {
   }
 }
 
-async function readSweep(call: ParsedArguments, axes: readonly Axis[]): Promise<Sweep> {
+async function readSweep(call: ParsedArguments, axes: readonly Axis[]): Promise<SweepPlan> {
   const [, ...operands] = call.operands;
   if (operands.length === 0) {
     throw new UsageError("There is nothing to compare. Name some protocols or grid files");
@@ -125,7 +130,7 @@ async function write(path: string, text: string): Promise<void> {
  *
  * @throws {UsageError} if a setup cannot run.
  */
-async function haveSameFaults({ setups, first, changes }: Sweep): Promise<boolean> {
+async function haveSameFaults({ setups, first, changes }: SweepPlan): Promise<boolean> {
   const faults = new Map<unknown, Set<string>>();
   for (const setup of setups) {
     const scenario = await setup.scenario();
@@ -137,8 +142,8 @@ async function haveSameFaults({ setups, first, changes }: Sweep): Promise<boolea
 }
 
 function formatJson(
-  { first, runs }: Sweep,
-  { figures, measurements }: Comparison,
+  { first, runs }: SweepPlan,
+  { figures, measurements }: SweepResults,
   sameFaults: boolean,
 ): string {
   const rows = measurements.map((each) => ({
@@ -151,7 +156,7 @@ function formatJson(
   return JSON.stringify({ seed: String(first), runs, sameFaults, rows });
 }
 
-function printComparison(sweep: Sweep, comparison: Comparison, sameFaults: boolean): void {
+function printComparison(sweep: SweepPlan, comparison: SweepResults, sameFaults: boolean): void {
   const { first, runs, changes } = sweep;
   const seeds = runs === 1 ? `seed ${first}` : `seed ${first} and up, ${runs} runs`;
   const hint = changes.without === undefined ? ", with faults; --without all leaves them out" : "";
@@ -167,7 +172,7 @@ function printComparison(sweep: Sweep, comparison: Comparison, sameFaults: boole
 }
 
 /** The rows of the message delays and syncs of one operation, if only replicas are compared. */
-function criticalPathsOf({ setups }: Sweep): Table {
+function criticalPathsOf({ setups }: SweepPlan): TextTable {
   const paths = setups.flatMap(({ protocol: { replica } }) => replica ? stepsOf(replica) : []);
   return paths.length < setups.length ? [] : [
     ["message delays of an operation, all being well", ...paths.map(({ delays }) => `${delays}`)],
@@ -176,7 +181,7 @@ function criticalPathsOf({ setups }: Sweep): Table {
 }
 
 /** The lines of a table whose first column has names, and whose others have numbers. */
-function aligned(table: Table): string[] {
+function aligned(table: TextTable): string[] {
   const rows = table.map((row) => row.map(printable));
   const widths = rows[0]?.map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));
   const pad = (cell: string, at: number) =>
@@ -184,7 +189,7 @@ function aligned(table: Table): string[] {
   return rows.map((row) => `  ${row.map(pad).join("  ")}`);
 }
 
-function printFailures({ setups, changes }: Sweep, { measurements }: Comparison): void {
+function printFailures({ setups, changes }: SweepPlan, { measurements }: SweepResults): void {
   const failures = measurements.flatMap((each, at) => {
     const [sample] = failuresOf(each);
     const setup = setups[at];

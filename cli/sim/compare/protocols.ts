@@ -14,13 +14,13 @@ import {
   type Axis,
   formatPoint,
   isAttr,
-  type Point,
+  type SweepPoint,
   withPoint,
   withValue,
 } from "../../../sim/compare/axes.ts";
 import { shapeOf } from "../../../sim/grid/check.ts";
 import { gridScenario, type GridSimulation } from "../../../sim/grid/scenario.ts";
-import { comparedScenario, type Surroundings } from "../../../sim/scenarios/group/compare.ts";
+import { comparedScenario, type GridOutline } from "../../../sim/scenarios/group/compare.ts";
 import { comparable } from "../../../sim/scenarios/registry.ts";
 import { namesOf } from "../../../sim/scenarios/suite.ts";
 import type { Scenario } from "../../../sim/search/scenario.ts";
@@ -29,7 +29,7 @@ import { type ParsedArguments, UsageError } from "../../shell/command.ts";
 import { findScenario, findVariant } from "../call.ts";
 import { loadWatched, readSimulatedGrid } from "../grid_scenario.ts";
 
-export interface Protocol {
+export interface ComparedProtocol {
   /** As the command line has it. */
   readonly operand: string;
   /** The operand without its leading folders. */
@@ -37,14 +37,14 @@ export interface Protocol {
   /** Set if it is a replica, and no grid or scenario. */
   readonly replica?: AgentDefinition;
   /** @throws {UsageError} if it cannot run with these values. */
-  scenarioAt(point: Point): Promise<Scenario>;
+  scenarioAt(point: SweepPoint): Promise<Scenario>;
 }
 
 /** A grid file whose values can be changed. */
 interface VariedGrid {
   /** The names of its entries, as the file has them. */
   readonly entries: readonly string[];
-  at(point: Point): Promise<GridSimulation & Surroundings>;
+  at(point: SweepPoint): Promise<GridSimulation & GridOutline>;
 }
 
 /** The grid whose place replicas take if the comparison has none. */
@@ -63,7 +63,7 @@ const plainText = JSON.stringify({
   },
 });
 
-function plainAt(point: Point): Surroundings {
+function plainAt(point: SweepPoint): GridOutline {
   const { agents, simulation } = JSON.parse(withPoint(plainText, point));
   return { boxes: namesOf("b", agents.r.count), simulation: simulationSchema.parse(simulation) };
 }
@@ -107,7 +107,7 @@ function requireEffect(axis: string, file: GridFile): void {
 }
 
 /** The attrs that a point gives the replicas of this name. */
-function attrsAt(point: Point, name: string) {
+function attrsAt(point: SweepPoint, name: string) {
   const text = point.reduce((before, [axis, value]) => {
     const [, path] = attrIn(axis, [name]) ?? [];
     return path === undefined ? before : withValue(before, [path, value]);
@@ -129,7 +129,8 @@ function shortNamesOf(operands: readonly string[]): string[] {
 
 /** Says in an error for which protocol and values it has come. */
 const explaining =
-  (operand: string, build: Protocol["scenarioAt"]): Protocol["scenarioAt"] => async (point) => {
+  (operand: string, build: ComparedProtocol["scenarioAt"]): ComparedProtocol["scenarioAt"] =>
+  async (point) => {
     try {
       return await build(point);
     } catch (error) {
@@ -148,7 +149,7 @@ export async function loadProtocols(
   operands: readonly string[],
   axes: readonly Axis[],
   call: ParsedArguments,
-): Promise<Protocol[]> {
+): Promise<ComparedProtocol[]> {
   const watch = new HandlerWatch();
   const grids = new Map<string, VariedGrid>();
   const replicas = new Map<string, AgentDefinition>();

@@ -3,9 +3,9 @@
 
 import { assert } from "../../../core/error.ts";
 import { seedAfter } from "../../../core/random.ts";
-import { formatPoint, type Point } from "../../../sim/compare/axes.ts";
+import { formatPoint, type SweepPoint } from "../../../sim/compare/axes.ts";
 import type { Measurement } from "../../../sim/compare/results.ts";
-import { type Sample, sampleRun } from "../../../sim/compare/sample.ts";
+import { type RunSample, sampleRun } from "../../../sim/compare/sample.ts";
 import type { Changes } from "../../../sim/search/plan.ts";
 import type { Scenario } from "../../../sim/search/scenario.ts";
 import { muteAgents } from "../../shell/output.ts";
@@ -13,17 +13,17 @@ import { ProgressLine } from "../../shell/progress.ts";
 import type { InterruptListener } from "../../shell/signals.ts";
 import { watchSeed } from "../seed_progress.ts";
 import { mayStartWorkers, sendProgress, serveJobs, WorkerProcess } from "../worker.ts";
-import type { Protocol } from "./protocols.ts";
+import type { ComparedProtocol } from "./protocols.ts";
 
 /** One protocol at one point. */
 export interface Setup {
-  readonly protocol: Protocol;
-  readonly point: Point;
+  readonly protocol: ComparedProtocol;
+  readonly point: SweepPoint;
   /** Loads its scenario at the first call. */
   scenario(): Promise<Scenario>;
 }
 
-export interface Sweep {
+export interface SweepPlan {
   readonly setups: readonly Setup[];
   readonly first: bigint;
   /** How many seeds each setup runs. */
@@ -40,9 +40,12 @@ export interface Sweep {
 type Job = readonly [setup: number, run: number];
 
 /** Gives undefined if it was stopped. */
-type Runner = (job: Job) => Promise<Sample | undefined>;
+type Runner = (job: Job) => Promise<RunSample | undefined>;
 
-export function setupsOf(protocols: readonly Protocol[], points: readonly Point[]): Setup[] {
+export function setupsOf(
+  protocols: readonly ComparedProtocol[],
+  points: readonly SweepPoint[],
+): Setup[] {
   return protocols.flatMap((protocol) =>
     points.map((point) => {
       let loaded: Promise<Scenario> | undefined;
@@ -55,10 +58,10 @@ export const describeSetup = ({ protocol, point }: Setup): string =>
   [protocol.name, ...formatPoint(point)].join(" ");
 
 async function runJob(
-  { setups, first, changes }: Sweep,
+  { setups, first, changes }: SweepPlan,
   [at, run]: Job,
   onSlowSeed: (text: string) => void,
-): Promise<Sample> {
+): Promise<RunSample> {
   const setup = setups[at];
   assert(setup !== undefined, "a job names a setup of its sweep");
   const scenario = await setup.scenario();
@@ -68,15 +71,15 @@ async function runJob(
 }
 
 /** The main loop of a worker process. */
-export function serveSweep(sweep: Sweep): Promise<void> {
+export function serveSweep(sweep: SweepPlan): Promise<void> {
   return serveJobs((job: Job) => runJob(sweep, job, sendProgress));
 }
 
 /** The measurement of each setup; undefined if a signal has ended the sweep. */
-export async function runSweep(sweep: Sweep): Promise<Measurement[] | undefined> {
+export async function runSweep(sweep: SweepPlan): Promise<Measurement[] | undefined> {
   const { setups, runs, words, runsPlugins, interruption } = sweep;
   const total = setups.length * runs;
-  const samples: Sample[] = [];
+  const samples: RunSample[] = [];
   const progress = new ProgressLine();
   let begun = 0;
   let ended = 0;
@@ -101,7 +104,7 @@ export async function runSweep(sweep: Sweep): Promise<Measurement[] | undefined>
     await using workers = new AsyncDisposableStack();
     await Promise.all(Array.from({ length: jobs }, () => {
       const command = { name: "compare", from: undefined, runsPlugins };
-      const worker = new WorkerProcess<Job, Sample>(command, words, interruption.signal);
+      const worker = new WorkerProcess<Job, RunSample>(command, words, interruption.signal);
       workers.use(worker).onProgress = show;
       return work((job) => worker.ask(job, "Cannot compare: a process of the sweep"));
     }));

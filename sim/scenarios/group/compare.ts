@@ -30,7 +30,7 @@ export interface CriticalPath {
 type Attrs = { readonly [name: string]: Json };
 
 /** What replicas take over from a grid. */
-export interface Surroundings {
+export interface GridOutline {
   /** The first one gets the first leader. */
   readonly boxes: readonly string[];
   readonly simulation: Simulation;
@@ -120,7 +120,7 @@ function workloadLike({ model, workload }: Simulation, replicas: string[], times
 export function comparedScenario(
   name: string,
   replica: AgentDefinition,
-  { boxes, simulation }: Surroundings,
+  { boxes, simulation }: GridOutline,
   attrs: Attrs = {},
 ): Scenario {
   const electionMs = electionMsOf(simulation);
