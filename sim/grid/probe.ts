@@ -26,7 +26,7 @@ const cutAfter = { events: 400, ms: 30 * 60_000 };
 /** The probe ends after this many events, or after this time. */
 const endAfter = { events: 2000, ms: 60 * 60_000 };
 
-/** Those numbers of events suit this many boxes. The mere start of more would use them up. */
+/** The most boxes that the events of `cutAfter` and `endAfter` suit. More use them up by starting. */
 const usualBoxesMax = 50;
 
 /**
