@@ -1,6 +1,6 @@
 // Turns an HTTP request into a question for an agent, or says what is wrong with it. Nothing here has an effect.
 
-import { isBounded, quickCheck } from "../../core/schema/quick_check.ts";
+import { isBounded, quickCheck, validateJson } from "../../core/schema/quick_check.ts";
 import { Interruption, withinLimit } from "../../core/contract/time_limit.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { checkedJson } from "../../core/data/data.ts";
@@ -15,7 +15,7 @@ import { takesSubscribers } from "../../core/messages/events.ts";
 import { exposedBy, findExposed, isUnexposed } from "../../core/grid/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateWrittenKey } from "../../core/json_input.ts";
-import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema/schema.ts";
+import { describeIssues, issuePath, type SchemaIssue } from "../../core/schema/schema.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import {
   errorAnswer,
@@ -167,7 +167,7 @@ function refuseContent(fields: AnyMessage, definition: AgentDefinition): Gateway
 function refuseMisfit(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
   const { protocol: { [fields.type]: schema }, keyedBy } = definition;
   if (schema !== undefined && !quickCheck(schema)(fields)) {
-    const verdict = validate(schema, bodyFor(schema, fields));
+    const verdict = validateJson(schema, bodyFor(schema, fields));
     if (!verdict.ok) {
       return invalid("body", describeIssues(verdict.issues), fieldOf(verdict.issues[0]));
     }

@@ -5,8 +5,8 @@
 import type { AnyMessage, Done } from "../contract/agent.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import { quickCheck, withQuickCheck } from "../schema/quick_check.ts";
-import { plainSchema, type Schema, validate } from "../schema/schema.ts";
+import { quickCheck, validateJson, withQuickCheck } from "../schema/quick_check.ts";
+import { plainSchema, type Schema } from "../schema/schema.ts";
 import { withDerived } from "../contract/own_parts.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
@@ -111,7 +111,7 @@ function entityRecordSchema(own: Schema<unknown>): Schema<unknown> {
       return { issues: [{ message: "it names no key, as if it was written without keyedBy" }] };
     }
     if (value.length === 1 || quickCheck(own)(value[1])) return { value };
-    const verdict = validate(own, value[1]);
+    const verdict = validateJson(own, value[1]);
     return verdict.ok ? { value: [value[0], verdict.value] } : { issues: verdict.issues };
   }, { type: "array" });
   return withQuickCheck(schema, () => {

@@ -3,15 +3,15 @@
 
 import { type Fields, isFields, setProperty } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import { quickCheck } from "./quick_check.ts";
-import { type Schema, validate, type Validation } from "./schema.ts";
+import { quickCheck, validateJson } from "./quick_check.ts";
+import type { Schema, Validation } from "./schema.ts";
 import { accepts, type SchemaNode } from "./node.ts";
 import { zod4NodeOf } from "./node_of.ts";
 
 /** Like `validate`, and keeps unnamed fields at every depth. The result may share parts with `value`. */
 export function parseKeeping(schema: Schema<unknown>, value: unknown): Validation<unknown> {
   if (quickCheck(schema)(value)) return { ok: true, value };
-  const verdict = validate(schema, value);
+  const verdict = validateJson(schema, value);
   return verdict.ok ? { ok: true, value: restored(schema, value, verdict.value, false) } : verdict;
 }
 

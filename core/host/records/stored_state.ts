@@ -7,8 +7,8 @@ import { type Data, isFields, isPlainObject } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
-import { quickCheck } from "../../schema/quick_check.ts";
-import { describeIssues, validate } from "../../schema/schema.ts";
+import { quickCheck, validateJson } from "../../schema/quick_check.ts";
+import { describeIssues } from "../../schema/schema.ts";
 import { wayBack } from "../../schema/updates/upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
 
@@ -38,7 +38,7 @@ class RecordError extends TypeError {}
  */
 export function readRecord({ record: schema }: AgentDefinition, record: unknown): unknown {
   if (schema === undefined || quickCheck(schema)(record)) return record;
-  const verdict = validate(schema, record);
+  const verdict = validateJson(schema, record);
   if (verdict.ok) return verdict.value;
   throw new RecordError(describeIssues(verdict.issues, "record"));
 }

@@ -3,7 +3,7 @@
 // without being transformed.
 
 import { parseKeeping } from "../parse.ts";
-import { quickCheck } from "../quick_check.ts";
+import { quickCheck, validateJson } from "../quick_check.ts";
 import { anything, type Schema, validate, type Validation } from "../schema.ts";
 import { dropping } from "../trim_result.ts";
 import {
@@ -53,17 +53,17 @@ export function parseStored<T>(
   if (rules.unknownFields !== "drop" || drop(schema, value) !== value) {
     return parseKeeping(schema, value);
   }
-  return quickCheck(schema)(value) ? { ok: true, value } : validate(schema, value);
+  return quickCheck(schema)(value) ? { ok: true, value } : validateJson(schema, value);
 }
 
-/** Like `validate`. With "drop", the output has no unknown fields even if the schema's library keeps them. */
+/** Like `validateJson`. With "drop", the output has no unknown fields even if the schema's library keeps them. */
 export function validateBy(
   { unknownFields }: FieldRules,
   schema: Schema<unknown>,
   value: unknown,
 ): Validation<unknown> {
   // The whole value is judged first, so that a strict object still refuses it.
-  const verdict = validate(schema, value);
+  const verdict = validateJson(schema, value);
   if (!verdict.ok || unknownFields !== "drop") return verdict;
   const { vendor } = schema["~standard"];
   const known = vendor === "arktype" || vendor === "ovid" ? dropUnknown(schema, value) : value;

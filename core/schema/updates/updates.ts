@@ -30,8 +30,8 @@ import { type Drafts, findEdit, type ValueEdit } from "../../data/edit.ts";
 import { isObject, ownValue } from "../../data/record.ts";
 import { type WeakField, weakField } from "../../data/weak_field.ts";
 import { assert, messageOf } from "../../error.ts";
-import { quickCheck, withQuickCheck } from "../quick_check.ts";
-import { plainSchema, type Schema, validate } from "../schema.ts";
+import { quickCheck, validateJson, withQuickCheck } from "../quick_check.ts";
+import { plainSchema, type Schema } from "../schema.ts";
 import { describeMisfit, type SchemaDifference } from "../state/differences.ts";
 import { defaultsByField } from "../state/defaults.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
@@ -84,7 +84,7 @@ export function updateParts(
   );
   const anyRecord = plainSchema<unknown>((value) => {
     if (isUpdateRecord(value) || (record && quickCheck(record)(value))) return { value };
-    if (record !== undefined) return validate(record, value);
+    if (record !== undefined) return validateJson(record, value);
     // Earlier code has written it, whose `apply` was Object.assign.
     const unknown = isFields(value) ? schema.findUnknown(value) : undefined;
     if (isFields(value) && unknown === undefined) return { value };
