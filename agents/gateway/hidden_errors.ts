@@ -2,7 +2,7 @@
 // of JSON.parse do. The log of the agent's box has the full message.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { thrownField, withoutTags } from "../../core/contract/tags.ts";
+import { thrownField, withoutType } from "../../core/contract/tags.ts";
 import type { Fields } from "../../core/data/data.ts";
 import type { FailedEntity } from "../../core/messages/inspection.ts";
 
@@ -12,7 +12,7 @@ export const hiddenText = "the details are in the log";
 /** The body of an agent's answer. Only a workflow puts a thrown error into an answer by itself. */
 export function shownAnswer(answer: AnyMessage, isOfWorkflow: boolean): Fields {
   // The path names the type of the answer, as it does that of the question.
-  const { type: _, ...fields } = withoutTags(answer);
+  const fields = withoutType(answer);
   const isBug = isOfWorkflow && (answer.status === "stuck" || answer[thrownField] !== undefined);
   return isBug ? { ...fields, error: `The run has met an error; ${hiddenText}` } : fields;
 }

@@ -27,7 +27,9 @@ interface OpenList {
   readonly type: "ovid.list";
   readonly isOfWorkflow: boolean;
   readonly progress: ListProgress<ListQuery, Entity>;
-  /** The rough length of the page so far. */
+  /** The entities so far, in runs of JSON that commas separate. `progress` only counts them. */
+  readonly texts: string[];
+  /** The sum of the lengths of `texts`. */
   length: number;
   /**
    * The entities whose sort position is unknown, as of the latest step. A page that ends early may
@@ -52,7 +54,11 @@ export function beginListing(
   options: ListQuery & { readonly field?: string; readonly sum?: string },
   isOfWorkflow = false,
 ): Listing {
-  if (type === "ovid.list") return { type, isOfWorkflow, progress: beginList(options), length: 0 };
+  if (type === "ovid.list") {
+    // The gateway must read a workflow's answers, to hide the errors in them.
+    const query = isOfWorkflow ? options : { ...options, bareAnswers: true };
+    return { type, isOfWorkflow, progress: beginList(query), texts: [], length: 0 };
+  }
   const { field, limit, ...filter } = options;
   return {
     type,
@@ -74,13 +80,36 @@ export function advanceListing(listing: Listing, result: object): GatewayAnswer 
     advanceCount(listing.progress, result as Results["ovid.count"]);
     return listing.progress.question === undefined ? countAnswer(listing) : undefined;
   }
-  const { progress } = listing;
-  const isSkipping = progress.offset > 0;
-  advanceList(progress, result as Results["ovid.list"]);
-  if (progress.question === undefined) return pageAnswer(listing);
-  listing.lost = (result as Results["ovid.list"]).lost;
-  if (!isSkipping) listing.length += roughLength(result);
-  return listing.length >= pageLengthMax ? pageAnswer(listing) : undefined;
+  const part = result as Results["ovid.list"];
+  addPart(listing, part);
+  if (listing.progress.question === undefined) return pageAnswer(listing);
+  listing.lost = part.lost;
+  const length = listing.length + roughLength(listing.progress.page.failed);
+  return length >= pageLengthMax ? pageAnswer(listing) : undefined;
+}
+
+/** Keeps the entities of a step as text. They are decoded only if HTTP shows them in another form. */
+function addPart(listing: OpenList, part: Results["ovid.list"]): void {
+  const { progress, isOfWorkflow } = listing;
+  const keep = (json: string, count: number): void => {
+    if (count === 0) return;
+    listing.texts.push(json.slice(1, -1));
+    listing.length += json.length;
+    progress.keptCount = (progress.keptCount ?? 0) + count;
+  };
+  const { packed, bareCount, ...others } = part;
+  if (packed !== undefined && bareCount !== undefined && !isOfWorkflow) {
+    keep(packed, bareCount);
+    return advanceList(progress, others);
+  }
+  advanceList(progress, part);
+  const entities = progress.page.items.map((item) =>
+    item.answer === undefined
+      ? item
+      : { ...item, answer: shownAnswer(item.answer as AnyMessage, isOfWorkflow) }
+  );
+  keep(JSON.stringify(entities), entities.length);
+  progress.page = { ...progress.page, items: [] };
 }
 
 /**
@@ -92,7 +121,7 @@ export function partialAnswer(listing: Listing | undefined): GatewayAnswer | und
 }
 
 function pageAnswer(
-  { isOfWorkflow, progress: { query, question, page }, lost }: OpenList,
+  { progress: { query, question, page }, texts, lost }: OpenList,
 ): GatewayAnswer {
   const { items, next } = page;
   const failed = (question && lost ? [...page.failed ?? [], ...lost] : page.failed)?.map(
@@ -103,12 +132,8 @@ function pageAnswer(
     ? undefined
     : describeIncomplete({ items, ...failed && { failed } }, option);
   if (lack !== undefined) return errorAnswer(500, lack, true, { code: "incomplete" });
-  const entities = items.map((item) =>
-    item.answer === undefined
-      ? item
-      : { ...item, answer: shownAnswer(item.answer as AnyMessage, isOfWorkflow) }
-  );
-  return { status: 200, body: JSON.stringify({ entities, failed, next }) };
+  const others = JSON.stringify({ failed, next }).slice(1, -1);
+  return { status: 200, body: `{"entities":[${texts.join()}]${others && `,${others}`}}` };
 }
 
 function countAnswer({ progress, field, limit, isSum }: OpenCount): GatewayAnswer {

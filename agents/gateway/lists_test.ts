@@ -1,6 +1,6 @@
 // Lists and counts through a gateway in the simulator.
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, equal } from "@std/assert";
 import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
@@ -10,6 +10,7 @@ import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";
 import { withParts } from "../replicated/definitions.ts";
 import { advanceListing, beginListing, pageLengthMax, partialAnswer } from "./listing.ts";
+import { countJsonPasses } from "../../tests/rigs/json_passes.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
 const keyed = z.object({ slug: z.string() });
@@ -105,6 +106,17 @@ for (const [where, home] of Object.entries(homes)) {
       value: "b",
       count: 1,
     }]);
+  });
+
+  Deno.test(`gateway shows the entities of a page as their host has encoded them, on ${where}`, () => {
+    const { call } = site(home);
+    const passes = countJsonPasses('"text":"b', () => {
+      const { entities, next } = call("list", { limit: 4, ask: { type: "get", pad: 200_000 } });
+      const answers = [..."abcd"].map((slug) => ({ text: slug.padEnd(200_000, ".") }));
+      assert(equal(entities.map(({ answer }) => answer), answers) && next !== undefined);
+    });
+    // The test itself decodes the body.
+    assertEquals(passes, { encoded: 1, decoded: 1 });
   });
 
   Deno.test(`gateway negates, searches, sorts by two fields and adds up on ${where}`, () => {
@@ -251,6 +263,23 @@ Deno.test("a page that is large or late ends with a cursor, but not while it ski
   assertEquals(advanceListing(listing, { items: [], next: "cb_" }), undefined);
   assertEquals(partialAnswer(listing)?.body, '{"entities":[],"next":"cb_"}');
   assertEquals(JSON.parse(advanceListing(listing, large)?.body ?? "").next, "cy_");
+});
+
+Deno.test("a page joins steps in any form, and counts all of them towards its limit", () => {
+  const listing = beginListing("ovid.list", { limit: 4, partial: true, ask: { type: "get" } });
+  const typed = (key) => ({ key, answer: { type: "view", text: key } });
+  const bare = (key) => ({ key, answer: { text: key } });
+  const error = { code: "unanswered", why: "it waits" };
+  const answers = [
+    { items: [], packed: JSON.stringify([bare("a")]), bareCount: 1 },
+    { items: [], packed: "[]", bareCount: 0 },
+    { items: [], packed: JSON.stringify([typed("b"), { key: "c", error }]) },
+    { items: [bare("d")] },
+  ].map((part) => advanceListing(listing, { ...part, next: "cy_" }));
+  assertEquals(answers.map((answer) => answer && JSON.parse(answer.body)), [
+    ...Array(3).fill(undefined),
+    { entities: [..."abd"].map(bare), failed: [{ key: "c", ...error }], next: "cy_" },
+  ]);
 });
 
 Deno.test("the OpenAPI document describes the options of a list by its agent", () => {

@@ -118,6 +118,11 @@ export function withoutTags(message: AnyMessage): AnyMessage {
   return without(message, requestField, hasAddedId ? "id" : requestField);
 }
 
+/** The fields of a message, without its type and its tags. */
+export function withoutType(message: AnyMessage): Omit<AnyMessage, "type"> {
+  return without(withoutTags(message), "type", "type");
+}
+
 /** A loop is several times as fast as a rest pattern, but cannot copy a field named `__proto__`. */
 function without(message: AnyMessage, first: string, second: string): AnyMessage {
   const body: Record<string, unknown> = {};

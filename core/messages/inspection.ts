@@ -86,6 +86,8 @@ export interface Inspections {
     readonly onlyKeys?: boolean;
     /** Set if the caller can read {@linkcode Page.packed}. */
     readonly mayPack?: boolean;
+    /** Asks for answers without their type and tags, as HTTP shows them. Release 0.7.0 ignores it. */
+    readonly bareAnswers?: boolean;
   };
   "ovid.count": Filter & {
     /** A field whose values are each counted. */
@@ -240,6 +242,8 @@ export type Page<Item> = {
   readonly next?: string;
   /** The JSON of the items, in their place. Hosts and proxies pass one string on much faster than many objects. */
   readonly packed?: string;
+  /** How many items `packed` has. Set only if none has an `error`, and all have `bareAnswers`. */
+  readonly bareCount?: number;
   /** Entities whose place in the list is unknown. They do not count towards its limit. */
   readonly lost?: readonly FailedEntity[];
   /** Set by list_steps.ts, from `lost` and the items that have an `error`. */
@@ -450,6 +454,8 @@ export type PartAddress = {
   readonly shard: number;
   readonly shards: number;
   readonly round: string;
+  /** Set if the proxy takes the entities of a page as JSON, which that of release 0.7.0 does not. */
+  readonly takesTexts?: boolean;
 };
 
 /** The `shards` of a relay that asks for a part. No agent has so many, so no shard is the last, and no proxy passes it on. */

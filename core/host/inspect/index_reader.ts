@@ -3,7 +3,6 @@
 
 import { type IndexedFields, indexFieldsOf, indexSourceOf } from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
-import { copyJson } from "../../data/data.ts";
 import { missingSortKey } from "../../data/sort_key.ts";
 import { assert } from "../../error.ts";
 import type { Filter } from "../../messages/list_query.ts";
@@ -57,6 +56,8 @@ export class IndexReader {
   readonly #recent: RecentIndex;
   /** The fields that {@linkcode confirmMatch} has last found to meet the filter of this step. */
   #confirmed: IndexedFields | undefined;
+  /** The `fields` row that was read last. A scan may check an entity just before the page shows it. */
+  #lastStored: { readonly rowKey: string; readonly row: FieldsRow } | undefined;
 
   constructor(step: Step) {
     const data = dataOf(step);
@@ -172,8 +173,8 @@ export class IndexReader {
   }
 
   /**
-   * A copy of the fields of an entity, and which of them are unknown; undefined if it was deleted
-   * recently.
+   * The fields of an entity, and which of them are unknown; undefined if it was deleted recently.
+   * They may be part of its state, so they are valid only in this step.
    *
    * @param durable Its state, if the caller has that. Calling `index` is then faster than reading a
    * row.
@@ -187,16 +188,16 @@ export class IndexReader {
       if (row === undefined) return undefined;
       // Before a reload, other code may have written the rows that wait for a flush.
       const isCurrent = isCompared || dataOf(this.#step).entities.isUnwritten(textOfRowKey(rowKey));
-      if (isCurrent) return { ...row, fields: copyJson(row.fields) };
+      if (isCurrent) return row;
     }
     if (durable === undefined && (isCompared || !index.isBuilding)) {
-      return parseFields(index.textOf(rowKey));
+      return this.#storedRowOf(rowKey);
     }
     const fields = isCompared
       ? presentFields({ peek: () => durable }, definition, textOfRowKey(rowKey))
       : compareEntity(this.#base, rowKey, durable);
     if (fields instanceof Error) return parseFields(entities.unindexedRowOf(textOfRowKey(rowKey)));
-    return fields && { sortable, fields: copyJson(fields) };
+    return fields && { sortable, fields };
   }
 
   /**
@@ -236,7 +237,7 @@ export class IndexReader {
     if (!this.hasUnindexed) return false;
     const { unindexed } = this.isRecent(rowKey)
       ? this.present.get(rowKey)?.row ?? {}
-      : parseFields(this.#base.index.textOf(rowKey));
+      : this.#storedRowOf(rowKey);
     return unindexed !== undefined && fields.some((field) => isUnknownIn(unindexed, field));
   }
 
@@ -278,6 +279,14 @@ export class IndexReader {
     if (isKnown) return;
     const expected = `expected one of ${known.join(", ")}`;
     return `${option}: the index has no field ${JSON.stringify(field)}, ${expected}`;
+  }
+
+  /** The `fields` row of an entity. The store is read only if the cache lacks it. */
+  #storedRowOf(rowKey: string): FieldsRow {
+    if (this.#lastStored?.rowKey === rowKey) return this.#lastStored.row;
+    const row = parseFields(this.#base.entities.fieldsRowOf(textOfRowKey(rowKey)));
+    this.#lastStored = { rowKey, row };
+    return row;
   }
 
   #requireSortable(option: string, field: string): void {

@@ -1,44 +1,31 @@
 // Lists the entities of an agent or a shard.
 
-import type { AgentDefinition } from "../../contract/definition.ts";
+import type { AnyMessage } from "../../contract/agent.ts";
 import type { IndexedFields } from "../../contract/index_fields.ts";
-import { isWithinBytes, lengths, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
+import { withoutType } from "../../contract/tags.ts";
 import { parseCursor } from "../../messages/cursor.ts";
-import {
-  type EntitySummary,
-  type Inspections,
-  pageLimits,
-  type Results,
-} from "../../messages/inspection.ts";
+import { type EntitySummary, pageLimits } from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { ListReads, Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
 import { fieldsIn, filterOf, orderOf, requirePlace } from "./conditions.ts";
 import { heldNameOf } from "./held_work.ts";
 import { IndexReader } from "./index_reader.ts";
+import { type ListItem, listItemOf, type ListQuestion } from "./list_items.ts";
 import { type IndexQuery, scanOf } from "./matches.ts";
 import {
-  findItems,
   type Found,
-  isOutOfBudget,
-  type Merged,
+  type ItemStream,
   mergeFound,
-  pageOf,
   placeLength,
   type Scan,
+  sharedProblems,
+  streamItems,
 } from "./pages.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
 import { findUnplaced } from "./unplaced.ts";
 import { failingEntities, firstFailingOf } from "./views.ts";
-
-type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
-
-/** What the result of a list tells of its agent. */
-export type ListedAgent = Pick<AgentDefinition, "sortable" | "search">;
-
-/** The bytes reserved in a message for sort positions, the cursor and tags. */
-const marginBytes = 32_768;
 
 /** The failure of a listed entity whose former fields may be wrong by now. */
 const unindexed = { code: "threw", why: "the code cannot index it, so its fields are unknown" };
@@ -47,14 +34,15 @@ const unindexed = { code: "threw", why: "the code cannot index it, so its fields
  * Finds this shard's entities for one page of a list, and merges them with `earlier`.
  *
  * @param earlier What the shards before this one have found.
+ * @param wantsTexts Whether the page's receiver takes the entities as JSON.
  */
 export function listEntities(
   step: Step,
-  question: Question,
-  earlier: Found<EntitySummary> | undefined,
-): Merged<EntitySummary> & { readonly reads?: ListReads } {
+  question: ListQuestion,
+  earlier: Found<ListItem> | undefined,
+  wantsTexts: boolean,
+): { readonly found: Found<ListItem>; readonly reads?: ListReads } {
   const showsWork = question.type === "ovid.entities";
-  const failing = showsWork && question.failing === true;
   const index = new IndexReader(step);
   const filter = filterOf(question, index.hasOldWords);
   const order = orderOf(question.orderBy);
@@ -62,18 +50,56 @@ export function listEntities(
   const fields = [...fieldsIn(filter), ...order.map(({ field }) => field)];
   const needsIndex = !showsWork || fields.length > 0 || question.search !== undefined;
   if (needsIndex) index.require(question, filter, order);
-  const ask = question.ask && askerOf(step, question.ask);
-  const own = (failing ? findFailing : findEntities)(query, question, step);
+  const summaryOf = summarizerOf(step, question, query, fields);
+  const shown: string[] = [];
+  let hasFailed = false;
+  const complete = (rowKey: string): ListItem => {
+    const summary = summaryOf(rowKey);
+    const item = listItemOf(summary, question, wantsTexts);
+    if (!question.onlyKeys) shown.push(summary.key);
+    hasFailed ||= typeof item !== "string" && item.error !== undefined;
+    return item;
+  };
+  const own = (showsWork && question.failing === true ? findFailing : findEntities)(
+    query,
+    question,
+    step,
+  );
+  const merged = mergeFound(earlier, own, { limit: question.limit, complete });
+  // Check again: reading an entity may have revealed that a field's index must be rebuilt.
+  if (needsIndex) index.require(question, filter, order);
   const problems = [
     // A match shows that its fields exist, except for those that it must not have.
-    ...filter.conditions.filter(({ isNegated }) => isNegated || own.items.length === 0)
+    ...filter.conditions.filter(({ isNegated }) => isNegated || !merged.hasOwn)
       .map(({ field }) => index.validateField("where", field)),
     ...question.fields?.map((field) => index.validateField("fields", field)) ?? [],
   ].filter((problem) => problem !== undefined);
+  const found = { ...merged.found, problems: sharedProblems({ problems }, earlier) };
+  const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
+  if (unplaced.length > 0) return { found: { ...found, unplaced } };
+  if (showsWork || hasFailed || problems.length > 0) return { found };
+  return { found, reads: { filter, fields, shown, isOutOfBudget: merged.isOutOfBudget } };
+}
+
+/**
+ * Returns a function that makes the entity of a page from its row key.
+ *
+ * @param fields The fields by which the list filters and sorts.
+ */
+function summarizerOf(
+  step: Step,
+  question: ListQuestion,
+  query: IndexQuery,
+  fields: readonly string[],
+): (rowKey: string) => EntitySummary {
+  const { index } = query;
+  const showsWork = question.type === "ovid.entities";
+  const failing = showsWork && question.failing === true;
+  const ask = question.ask && askerOf(step, question.ask);
   const hasIndex = step.instance.definition.index !== undefined;
   const workOf = showsWork ? firstFailingOf(step) : undefined;
   const heldOf = showsWork && question.forConsole ? heldNameOf(step) : undefined;
-  const summaryOf = (rowKey: string): EntitySummary => {
+  return (rowKey) => {
     const key = textOfRowKey(rowKey);
     if (question.onlyKeys) {
       return index.isUnknown(rowKey, fields) ? { key, error: unindexed } : { key };
@@ -91,56 +117,19 @@ export function listEntities(
     if (!showsWork && row?.unindexed?.unknown.length) {
       return { key, error: asked?.error ?? unindexed };
     }
-    if (row !== undefined && !failing) index.confirmMatch(filter, rowKey, row);
+    if (row !== undefined && !failing) index.confirmMatch(query, rowKey, row);
     if (hasIndex) summary.index = selected(row?.fields ?? {}, question.fields);
-    if (asked?.answer !== undefined) summary.answer = asked.answer;
+    if (asked?.answer !== undefined) {
+      summary.answer = question.bareAnswers
+        ? withoutType(asked.answer as AnyMessage)
+        : asked.answer;
+    }
     if (asked?.error !== undefined) summary.error = asked.error;
     if (work !== undefined) summary.failing = work;
     if (held !== undefined) summary.held = held;
     if (problem !== undefined) summary.problem = problem;
     return summary;
   };
-  const shorten = (item: EntitySummary) => withinMessage(withinPage(item), question);
-  const maker = { complete: summaryOf, shorten };
-  const { found, texts } = mergeFound(earlier, { ...own, problems }, question, maker);
-  // Check again: reading an entity may have revealed that a field's index must be rebuilt.
-  if (needsIndex) index.require(question, filter, order);
-  const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
-  if (unplaced.length > 0) return { found: { ...found, unplaced }, texts };
-  const hasFailed = problems.length > 0 || found.items.some(([, { error }]) => error !== undefined);
-  if (showsWork || hasFailed) return { found, texts };
-  const shown = question.onlyKeys ? [] : found.items.map(([, { key }]) => key);
-  return { found, texts, reads: { filter, fields, shown, isOutOfBudget: isOutOfBudget(own) } };
-}
-
-/** A page with the JSON of each entity. A packed result needs only that, so a proxy decodes none. */
-interface EncodedPage extends Omit<Found<never>, "items"> {
-  readonly texts: readonly string[];
-  itemsOf(): Found<EntitySummary>["items"];
-}
-
-/**
- * The result for a page that has the entities of all shards.
- *
- * @throws {Refusal} if all shards have found the same problem.
- */
-export function listResultOf(
-  { rest, problems, unplaced = [], texts, itemsOf }: EncodedPage,
-  question: Inspections["ovid.entities"] & { readonly type: string },
-  { sortable = [], search }: ListedAgent,
-): Results["ovid.entities"] {
-  const packed = question.mayPack ? `[${texts.join()}]` : undefined;
-  // Packed items travel as one JSON string, in which escaping can double their length.
-  const isPacked = packed !== undefined && packed.length < lengths.part / 2;
-  const items = isPacked && unplaced.length === 0 ? [] : itemsOf();
-  const lost = unplaced.filter(({ key }) => !items.some(([, item]) => item.key === key));
-  const page = {
-    ...pageOf({ items, rest, problems }, question.orderBy),
-    ...isPacked && { items: [], packed },
-    ...lost.length > 0 && { lost },
-  };
-  if (question.type !== "ovid.entities" || !question.withSortable) return page;
-  return { ...page, sortable: [...sortable], ...search && { hasSearch: true } };
 }
 
 function selected(all: IndexedFields, fields: readonly string[] | undefined): IndexedFields {
@@ -148,16 +137,16 @@ function selected(all: IndexedFields, fields: readonly string[] | undefined): In
   return Object.fromEntries(Object.entries(all).filter(([field]) => fields.includes(field)));
 }
 
-function findEntities(query: IndexQuery, question: Question): Found<string> {
+function findEntities(query: IndexQuery, question: ListQuestion): ItemStream<string> {
   const limits = limitsOf(question);
-  return findItems(withPrefix(scanOf(query, limits.limit), question), limits);
+  return streamItems(withPrefix(scanOf(query, limits.limit), question), limits);
 }
 
 /**
  * Finds the entities that have failing work, even if they have no stored state, and the entities
  * that the code cannot load or index.
  */
-function findFailing(query: IndexQuery, question: Question, step: Step): Found<string> {
+function* findFailing(query: IndexQuery, question: ListQuestion, step: Step): ItemStream<string> {
   const limits = limitsOf(question);
   const planned = scanOf(query, limits.limit);
   const isFiltered = fieldsIn(query).length + query.order.length > 0;
@@ -170,7 +159,7 @@ function findFailing(query: IndexQuery, question: Question, step: Step): Found<s
     return fails ? rowKey : undefined;
   };
   if (query.order.length > 0) {
-    return findItems(withPrefix({ ...planned, itemAt }, question), limits);
+    return yield* streamItems(withPrefix({ ...planned, itemAt }, question), limits);
   }
   const unfit = findUnfit(step, limits.from);
   const rest = unfit.rest?.startsWith(rowKeyOf(question.prefix ?? "")) ? unfit.rest : undefined;
@@ -180,11 +169,10 @@ function findFailing(query: IndexQuery, question: Question, step: Step): Found<s
     return place !== undefined && (rest === undefined || place < rest) ? place : undefined;
   };
   const seeks = [tried, ...isFiltered ? planned.seeks : []];
-  const found = findItems(withPrefix({ ...planned, seeks, itemAt }, question), limits);
-  return { ...found, rest: found.rest ?? rest };
+  return (yield* streamItems(withPrefix({ ...planned, seeks, itemAt }, question), limits)) ?? rest;
 }
 
-function limitsOf(question: Question): { readonly from: string; readonly limit: number } {
+function limitsOf(question: ListQuestion): { readonly from: string; readonly limit: number } {
   const { after, orderBy, prefix = "", limit = pageLimits.usual } = question;
   const start = parseCursor(after, orderBy) ?? "";
   requirePlace(orderOf(orderBy), start, "after");
@@ -193,7 +181,7 @@ function limitsOf(question: Question): { readonly from: string; readonly limit: 
 }
 
 /** Narrows a scan to the keys that begin with the question's prefix. */
-function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string> {
+function withPrefix(scan: Scan<string>, { prefix = "" }: ListQuestion): Scan<string> {
   if (prefix === "") return scan;
   const first = rowKeyOf(prefix);
   const prefixed: Seek = (from) => from < first ? first : from.startsWith(first) ? from : undefined;
@@ -204,30 +192,5 @@ function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string>
       const rowKey = scan.itemAt(place);
       return rowKey?.startsWith(first) ? rowKey : undefined;
     },
-  };
-}
-
-/**
- * Turns an answer that is too large into a failure, so that it does not block the entities behind
- * it.
- */
-function withinPage(item: EntitySummary): EntitySummary {
-  const { answer, ...rest } = item;
-  const problem = validateValueBytes(answer);
-  return problem ? { ...rest, error: { code: "tooLarge", why: `the answer is ${problem}` } } : item;
-}
-
-/**
- * Turns an entity that no message can hold into a failure, so that its long key does not block the
- * entities behind it.
- */
-function withinMessage(item: EntitySummary, { where, ask }: Question): EntitySummary {
-  const { key } = item;
-  const fits = (part: unknown) => isWithinBytes([part, where, ask], wrapperBytesMax - marginBytes);
-  if (fits(item)) return item;
-  const why = `with its key of ${key.length} characters, the entity is too large for a list`;
-  return {
-    key: fits(key) ? key : `${key.slice(0, placeLength)}…`,
-    error: { code: "tooLarge", why },
   };
 }

@@ -297,7 +297,7 @@ slow.test("a page reads few rows, and a step ends though two filters hardly meet
 });
 
 Deno.test("a page reports damage if the store's index has an entity whose fields do not match", () => {
-  const agent = filled(4, indexes[0]);
+  const agent = filled(4, indexes[0], { entities: 1 });
   const { store } = agent.data;
   const where = { last: "0" };
   assertEquals(keysOf(listAll(agent, { where })), ["100000", "100002"]);

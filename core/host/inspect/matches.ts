@@ -56,7 +56,8 @@ export function scanOf(
   }
   if (index.isComplete || terms.length > 0) {
     const matches = new Matches(query, size, budget);
-    return { seeks: [matches.seek], order, store: index, itemAt: rowKeyOf, end: matches };
+    const { seek, expect } = matches;
+    return { seeks: [seek], order, store: index, itemAt: rowKeyOf, end: matches, expect };
   }
   const old = oldSourcesOf(query);
   const seeks = old.map((source) => seekIn(source, Math.ceil(size / old.length)));
@@ -80,6 +81,8 @@ interface Cursor {
   likelySize: number;
   /** How many more entities its stretches may look up. */
   budget: number;
+  /** How many of the places that it has read were stale. */
+  staleCount: number;
 }
 
 /** The most places of a first read and of a later one, and roughly the characters of a later one. */
@@ -90,11 +93,12 @@ class Matches {
   stoppedAt: string | undefined;
   readonly #query: IndexQuery;
   readonly #cursors: Cursor[];
+  #expected = Infinity;
 
   constructor(query: IndexQuery, limit: number, budget: number) {
     const { index, index: { present } } = query;
     const sizes = { size: 4 * limit, limit: Math.min(limit, readMax.first), likelySize: Infinity };
-    const start = { ...sizes, rest: "", budget };
+    const start = { ...sizes, rest: "", budget, staleCount: 0 };
     this.#query = query;
     this.#cursors = [{
       ...start,
@@ -110,6 +114,10 @@ class Matches {
       isStale: () => false,
     });
   }
+
+  readonly expect = (count: number): void => {
+    this.#expected = count;
+  };
 
   readonly seek: Seek = (from) => {
     for (;;) {
@@ -132,7 +140,9 @@ class Matches {
 
   #fill(cursor: Cursor, from: string): void {
     const { conditions, terms, order, index } = this.#query;
-    const { limit, likelySize } = cursor;
+    const { likelySize, staleCount } = cursor;
+    // A short read costs nearly as much as one of `readMax.first` places.
+    const limit = Math.min(cursor.limit, Math.max(readMax.first, this.#expected + 4 * staleCount));
     const size = Math.min(cursor.size, Math.ceil(index.scannedMax / 4));
     const { places, rest } = cursor.read((stored) => {
       const value = valueScanOf(this.#query, from);
@@ -145,6 +155,7 @@ class Matches {
     cursor.rest = last === undefined ? rest : keyAfter(last);
     cursor.places = places.filter((place) => !cursor.isStale(place.slice(keyStartIn(order, place))))
       .reverse();
+    cursor.staleCount += places.length - cursor.places.length;
     cursor.size = 4 * size;
     // A stretch whose read was cut short has had many matches, which the caller counts itself.
     if (last === undefined) {

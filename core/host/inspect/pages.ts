@@ -2,7 +2,7 @@
 // (../../store_index.ts). A cursor is a place, so it means the same with any number of shards.
 
 import { digestOf } from "../../data/digest.ts";
-import { lengths } from "../../data/lengths.ts";
+import { lengths, roughLength } from "../../data/lengths.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 import { type FailedEntity, type Page, pageLimits } from "../../messages/inspection.ts";
 import type { Ordering } from "../../messages/list_query.ts";
@@ -11,9 +11,11 @@ import { keyStartIn, type SortOrder } from "../../store_index.ts";
 import { InspectionRefusal } from "./refusal.ts";
 import { intersect, type Seek } from "./seeks.ts";
 
+type Placed<Item> = readonly [place: string, item: Item];
+
 /** A page in the making: its items with their places (sort positions), and no cursor yet. */
 export type Found<Item> = {
-  readonly items: readonly (readonly [place: string, item: Item])[];
+  readonly items: readonly Placed<Item>[];
   /** The sort position at which the next page begins. Set if there may be more items. */
   readonly rest?: string | undefined;
   /**
@@ -25,6 +27,12 @@ export type Found<Item> = {
   readonly unplaced?: readonly FailedEntity[];
 };
 
+/**
+ * Items that are found one at a time, in order. The argument of `next` is about how many more are
+ * wanted. If it gives up before the end of its list, it returns the place of the rest.
+ */
+export type ItemStream<Item> = Generator<Placed<Item>, string | undefined, number>;
+
 /** A single-use scan over the intersection of `seeks`, which are sorted sets of list positions. */
 export interface Scan<Item> {
   readonly seeks: readonly Seek[];
@@ -33,6 +41,8 @@ export interface Scan<Item> {
   readonly store?: { readonly reads: number };
   /** Set if a seek may give up before its end. It then tells the place from which it has read nothing. */
   readonly end?: { readonly stoppedAt: string | undefined };
+  /** Takes about how many more places will be read, so that a seek need not read far ahead. */
+  readonly expect?: (count: number) => void;
   /** The item at a position; undefined if it does not match after all, as for a stale index row. */
   itemAt(place: string): Item | undefined;
 }
@@ -56,41 +66,66 @@ const tailLength = 40;
 const byPlace = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
   a < b ? -1 : Number(a > b);
 
+/** The first items of a scan, as far as its budget goes. */
+export function findItems<Item>(scan: Scan<Item>, limits: ScanLimits): Found<Item> {
+  const { limit = pageLimits.usual } = limits;
+  const stream = streamItems(scan, limits);
+  const items: Placed<Item>[] = [];
+  for (;;) {
+    const { done, value } = stream.next(limit - items.length);
+    if (done) return { items, rest: value };
+    if (items.length === limit) return cutAfter(items);
+    items.push(value);
+  }
+}
+
 /**
- * The first items of a scan, as far as its budget goes.
+ * The items of a scan, as far as its budget goes.
  *
  * The place (sort position) of a long key is shortened, so that a cursor fits into a URL. That can
  * change the order among keys with the same prefix, so such keys are always read together.
  */
-export function findItems<Item>(
+export function* streamItems<Item>(
   scan: Scan<Item>,
-  { from, limit = pageLimits.usual, budget = stepBudget }: ScanLimits,
-): Found<Item> {
+  { from, budget = stepBudget }: Omit<ScanLimits, "limit">,
+): ItemStream<Item> {
   const headOf = (place: string) => headOfPlace(scan.order ?? [], place);
-  const items: [place: string, item: Item][] = [];
-  let places = 0;
-  let hasLong = false;
-  let firstReads: number | undefined, lastHead: string | undefined, rest: string | undefined;
+  const readsNow = () => scan.store?.reads ?? 0;
+  /** The items with a shortened place that begins with `lastHead`. */
+  const long: Placed<Item>[] = [];
+  let spent = 0;
+  let lastReads: number | undefined, lastHead: string | undefined;
   for (const [place, isInAll] of intersect(scan.seeks, headOf(from))) {
     const head = headOf(place);
-    const reads = scan.store?.reads ?? 0;
-    firstReads ??= reads;
-    if (head !== lastHead && (items.length > limit || places + reads - firstReads >= budget)) {
-      rest = head;
-      break;
+    const reads = readsNow();
+    spent += reads - (lastReads ?? reads);
+    if (head !== lastHead) {
+      if (long.length > 0) yield* long.splice(0).sort(byPlace);
+      if (spent >= budget) return head;
     }
     lastHead = head;
-    places += 1 + Math.floor(place.length / placeLength);
     const short = head === place
       ? place
       : `${head}${sortable(place.length)}${place.slice(-tailLength)}${digestOf(place)}`;
-    hasLong ||= short !== place;
+    const readsBefore = readsNow();
     const item = isInAll && short >= from ? scan.itemAt(place) : undefined;
-    if (item !== undefined && items.push([short, item]) > limit && short === place) break;
+    spent += 1 + Math.floor(place.length / placeLength) + readsNow() - readsBefore;
+    if (item !== undefined && short !== place) long.push([short, item]);
+    else if (item !== undefined) {
+      const wanted = yield [short, item];
+      // One extra item tells whether there is another page.
+      scan.expect?.(wanted + 1);
+    }
+    // The budget does not cover what the caller has read for its items.
+    lastReads = readsNow();
   }
-  if (hasLong) items.sort(byPlace);
-  if (items.length > limit) return cutAfter(items.slice(0, limit));
-  return { items, rest: rest ?? scan.end?.stoppedAt };
+  yield* long.sort(byPlace);
+  return scan.end?.stoppedAt;
+}
+
+export function* streamOf<Item>({ items, rest }: Found<Item>): ItemStream<Item> {
+  for (const entry of items) yield entry;
+  return rest;
 }
 
 /** A place with at most {@linkcode placeLength} characters of its key. */
@@ -99,63 +134,69 @@ export function headOfPlace(order: SortOrder, place: string): string {
   return place.slice(0, keyStartIn(order, place) + placeLength);
 }
 
-/** Whether a scan has run out of its budget, so that `rest` need not be the place of a match. */
-export function isOutOfBudget({ items, rest }: Found<unknown>): boolean {
-  return rest !== undefined && rest !== keyAfter(items.at(-1)?.[0] ?? "");
-}
-
 function cutAfter<Item>(items: Found<Item>["items"]): Found<Item> {
   return { items, rest: keyAfter(items.at(-1)?.[0] ?? "") };
 }
 
-/**
- * A page together with each item's JSON, which was needed to measure the page and can be reused.
- */
-export type Merged<Item> = { readonly found: Found<Item>; readonly texts: readonly string[] };
-
-/** How a page makes its items. */
-interface ItemMaker<Own, Item> {
-  /** Builds a full item. It may run a query, so it is called only within the page's limit. */
+export interface MergeOptions<Own, Item> {
+  readonly limit: number | undefined;
+  /** The rough length of all items and places; default: a part of a message. One item may exceed it. */
+  readonly lengthMax?: number;
+  /** Builds a full item. It may run a query, so it is called only if the item will probably fit. */
   complete(item: Own): Item;
-  /** Replaces an item that may be too large for a message. */
-  shorten?(item: Item): Item;
-  /** The JSON of an item that has it already. */
-  textOf?(item: Item): string;
 }
 
+export interface Merged<Item> {
+  readonly found: Found<Item>;
+  /** Whether this shard has any item, on the page or behind it. */
+  readonly hasOwn: boolean;
+  /** Whether this shard's scan has given up, so that `rest` need not be the place of a match. */
+  readonly isOutOfBudget: boolean;
+}
+
+/** How many more items a page looks for than it has room for, since later ones may be shorter. */
+const spareFactor = 1.25;
+
 /**
- * Merges this shard's items with the earlier shards' into one page. The page ends at `limit`, at
- * the size limit of a message, or at the lowest position where any shard's scan has stopped.
+ * Merges this shard's items with the earlier shards' into one page. The page ends at its limit, at
+ * its length, or at the lowest position where any shard's scan has stopped. Only one of this shard's
+ * items is taken beyond that.
  */
 export function mergeFound<Own, Item>(
-  earlier: Found<Item> | undefined,
-  own: Found<Own>,
-  { limit = pageLimits.usual }: { readonly limit?: number | undefined },
-  { complete, shorten, textOf = JSON.stringify }: ItemMaker<Own, Item>,
+  earlier: Found<Item> = { items: [] },
+  own: ItemStream<Own>,
+  { limit = pageLimits.usual, lengthMax = lengths.part, complete }: MergeOptions<Own, Item>,
 ): Merged<Item> {
-  const [rest] = [own.rest, earlier?.rest].sort();
-  const problems = sharedProblems(own, earlier);
-  const completed = new Set<unknown>(earlier?.items);
-  const all = earlier === undefined ? own.items : [...own.items, ...earlier.items].sort(byPlace);
-  const items: [place: string, item: Item][] = [];
-  const texts: string[] = [];
-  const cut = () => ({ found: { ...cutAfter(items), problems }, texts });
-  let length = 0;
-  for (const entry of all) {
-    const [place, found] = entry;
-    if (rest !== undefined && place >= rest) break;
-    if (items.length === limit) return cut();
-    let item = completed.has(entry) ? found as Item : complete(found as Own);
-    let text = textOf(item);
-    if (text.length > lengths.answer && shorten) text = textOf(item = shorten(item));
-    // `place` counts twice, since JSON escaping may double its length.
-    length += text.length + 2 * place.length + 6;
-    if (length > lengths.part && items.length > 0) return cut();
-    items.push([place, item]);
-    texts.push(text);
+  const items: Placed<Item>[] = [];
+  let next = own.next(limit);
+  const hasOwn = !next.done;
+  const merged = (found: Found<Item>): Merged<Item> => (
+    { found, hasOwn, isOutOfBudget: next.done === true && next.value !== undefined }
+  );
+  /** How many more items of the mean length the page has room for. */
+  let room = limit;
+  for (let length = 0, at = 0;;) {
+    const rest = next.done ? lowerOf(next.value, earlier.rest) : earlier.rest;
+    const other = earlier.items[at];
+    const mine = next.done || (other && other[0] < next.value[0]) ? undefined : next.value;
+    const entry = mine ?? other;
+    if (entry === undefined || (rest !== undefined && entry[0] >= rest)) {
+      return merged({ items, rest });
+    }
+    if (items.length === limit || room < 1) return merged(cutAfter(items));
+    const item = mine ? complete(mine[1]) : entry[1] as Item;
+    // The place counts twice, since JSON escaping may double its length.
+    length += roughLength(item) + 2 * entry[0].length + 6;
+    if (length > lengthMax && items.length > 0) return merged(cutAfter(items));
+    items.push([entry[0], item]);
+    room = items.length * (lengthMax - length) / length;
+    if (mine === undefined) at++;
+    else next = own.next(Math.min(limit - items.length, Math.ceil(spareFactor * room)));
   }
-  return { found: { items, rest, problems }, texts };
 }
+
+const lowerOf = (a: string | undefined, b: string | undefined): string | undefined =>
+  a === undefined || (b !== undefined && b < a) ? b : a;
 
 type Problems = Pick<Found<never>, "problems">;
 
