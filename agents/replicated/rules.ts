@@ -16,6 +16,11 @@ export const executorRules = {
    */
   mayRead: (holdsLease: boolean) => holdsLease,
   /**
+   * A read may use a round that began before it ran only if it had arrived by then. Both arguments
+   * are numbers in the box's order of arrival.
+   */
+  hadArrived: (read: number, lastBeforeRound: number) => read <= lastBeforeRound,
+  /**
    * How many of its writes a box must fsync before a read may reveal a commit: all up to and
    * including its own vote for that commit.
    */

@@ -90,6 +90,7 @@ export class Host {
         });
       },
       nextReceiver: () => this.#scheduler.nextReceiver,
+      dequeued: () => this.#queue.shifted,
     });
     this.#dispatcher = new Dispatcher(this, this.#effects, this.#queue);
     this.#scheduler = new Scheduler(
@@ -134,8 +135,7 @@ export class Host {
   }
 
   /**
-   * A faster {@linkcode step} for a single message, which skips the queue if nothing is ahead of
-   * it.
+   * A faster {@linkcode step} for a single message, which runs at once if nothing is ahead of it.
    */
   deliver(now: number, mail: MailInput): Batch {
     this.#begin(now);

@@ -4,6 +4,7 @@
 export class Queue<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
+  #shifted = 0;
 
   get size(): number {
     return this.#items.length - this.#head;
@@ -11,6 +12,16 @@ export class Queue<T> {
 
   get first(): T | undefined {
     return this.#items[this.#head];
+  }
+
+  /** How many items `shift` has returned. */
+  get shifted(): number {
+    return this.#shifted;
+  }
+
+  /** A copy of the items, without the first `start` of them. */
+  from(start: number): T[] {
+    return this.#items.slice(this.#head + start) as T[];
   }
 
   push(item: T): void {
@@ -23,12 +34,12 @@ export class Queue<T> {
   }
 
   shift(): T | undefined {
-    if (this.#items.length === 0) return undefined;
+    if (this.size === 0) return undefined;
+    this.#shifted++;
     // The usual case is a single item. `pop` keeps the array's capacity, while setting its length
     // to 0 would free it.
     if (this.#head === 0 && this.#items.length === 1) return this.#items.pop();
     const item = this.#items[this.#head];
-    if (item === undefined) return undefined;
     // Release the item for garbage collection: it may be large, and the array is compacted rarely.
     this.#items[this.#head++] = undefined;
     if (this.#head === this.#items.length) {

@@ -13,7 +13,7 @@ const apart = "127.0.0.1:4";
 const syncMs = 60;
 
 /** Starts the service, with "old" under the keys a and b. */
-function start(place: object, box: string, rules?: Partial<ExecutorRules>) {
+function start(place: object, box: string, rules?: Partial<ExecutorRules>, takesBatches = false) {
   const web = { type: "gateway", box, attrs: { port: 8080, expose: ["register"] } };
   const timing = "boxes" in place && { electionTimeoutMs: 1000 };
   const { grid, definitions } = registerGrid({ ...place, ...timing }, rules, {
@@ -35,6 +35,7 @@ function start(place: object, box: string, rules?: Partial<ExecutorRules>) {
     world.runUntil(() => exchange.state !== "open", { withinMs: 20_000, what: "an answer" });
     return shown(exchange);
   }
+  world.inboxOf(box).takesBatches = takesBatches;
   world.start();
   world.runFor(3000);
   for (const key of ["a", "b"]) finish(call("put", key, "old"));
@@ -119,6 +120,29 @@ for (const consensus of ["vr", "paxos"] as const) {
     }
     assertEquals(readAfterFreeze({}), ["nothing", "new"]);
     assertEquals(readAfterFreeze({ leaseMs: 800 }), ["old", "old"], "the canary");
+  });
+
+  Deno.test(`${consensus}: only a batch of queries gets an early round, and needs no other`, () => {
+    function roundsOf(types: readonly string[], timing = {}) {
+      const { world, call, finish } = start({ ...places[consensus], ...timing }, first, {}, true);
+      const rounds = new Set();
+      let early = 0;
+      world.observe((event) => {
+        if (event.kind === "note" && event.note.event === "reads.early_round") early++;
+        if (event.kind !== "mail" || event.envelope.message.type !== "readRound") return;
+        rounds.add(event.envelope.message.round);
+      });
+      world.pause(first);
+      const calls = types.map((type) => type === "get" ? call(type, "a") : call(type, "b", "new"));
+      world.resume(first);
+      assertEquals(calls.map(finish), types.map((type) => type === "get" ? "old" : undefined));
+      return { early, all: rounds.size };
+    }
+    assertEquals(roundsOf(["get", "get", "get"]), { early: 1, all: 1 });
+    assertEquals(roundsOf(["put", "get", "get"]), { early: 1, all: 1 });
+    assertEquals(roundsOf(["get"]), { early: 0, all: 1 });
+    assertEquals(roundsOf(["put", "put", "put"]), { early: 0, all: 0 });
+    assertEquals(roundsOf(["get", "get"], { leaseMs: 800 }), { early: 0, all: 0 });
   });
 
   Deno.test(`${consensus}: with leaseMs 0, a query waits for the group`, () => {

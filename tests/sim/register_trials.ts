@@ -66,8 +66,12 @@ export function registerGrid(place: object, rules: Partial<ExecutorRules> = {}, 
   return { grid, definitions };
 }
 
-/** Clients that put, delete and mostly get a few keys, under all faults. */
-export function registerScenario(place: object, rules?: Partial<ExecutorRules>): Scenario {
+/** Clients that put, delete and mostly get a few keys. Only the model judges their answers. */
+export function clientsScenario(
+  place: object,
+  rules?: Partial<ExecutorRules>,
+  { gets = 4, sizes = {}, faults = {} } = {},
+): Scenario {
   const call = (type: string, answer: string, result = {}, fields = {}) => ({
     message: { type, key: "{key}", ...fields },
     operation: { kind: type, key: "{key}", ...fields },
@@ -76,16 +80,22 @@ export function registerScenario(place: object, rules?: Partial<ExecutorRules>):
   const put = call("put", "stored", {}, { value: "{value}" });
   const get = call("get", "value", { value: "{reply.value}" });
   const remove = call("delete", "deleted", { existed: "{reply.existed}" });
-  const messages = [put, put, remove, get, get, get, get];
-  const scenario = gridScenario({
+  const messages = [put, put, remove, ...Array(gets).fill(get)];
+  return gridScenario({
     name: "register",
     ...registerGrid(place, rules),
     simulation: simulationSchema.parse({
-      workload: { type: "mail", to: "register", messages, clients: [3, 8], keys: [2, 3] },
+      workload: { type: "mail", to: "register", messages, clients: [3, 8], keys: [2, 3], ...sizes },
       model: "kv",
+      faults,
     }),
     invariants: [],
   });
+}
+
+/** Those clients under all faults, with the further checks. */
+export function registerScenario(place: object, rules?: Partial<ExecutorRules>): Scenario {
+  const scenario = clientsScenario(place, rules);
   return {
     ...scenario,
     play(stage) {

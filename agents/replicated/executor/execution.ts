@@ -45,6 +45,7 @@ import {
   type PendingReadAnswers,
   recordCommit,
   reexamine,
+  requestAtArrival,
   takeConfirmation,
   takeReads,
   writesOfRead,
@@ -288,7 +289,7 @@ export function holdUntilCommitted(
       load,
       writes: host.writes,
       readWrites: reads && writesOfRead(reads, batch, host.readWrites),
-      ranAfter: state.request,
+      arrivedAfter: requestAtArrival(step, reads),
       mail: isWhole ? mail : undefined,
     };
     state.uncommitted[load.cause] += load.length;
@@ -416,7 +417,7 @@ function settleWork(step: ExecutorStep, host: Host): void {
 }
 
 /** Asks the local replica, which most likely leads, to confirm the term. Returns the request's id. */
-function askReplica(step: ExecutorStep): number {
+export function askReplica(step: ExecutorStep): number {
   const { state, ctx, grid } = step;
   const id = ++state.request;
   const replica = replicaOf(step);

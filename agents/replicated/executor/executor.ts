@@ -12,6 +12,7 @@ import { isPartOf, partType, proxyOn } from "../../../core/grid/parts.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import { announceClaim, completeClaim } from "./claim.ts";
 import { beginDrain, continueDrain, onDrain } from "./drain.ts";
+import { onPreview } from "./early_round.ts";
 import {
   checkStore,
   commitHeld,
@@ -138,6 +139,8 @@ export function executorOf(
     role: "executor",
     hosts: (state) => new ExecutorView(state),
     innerTimers: ["wake", "resume"],
+    ...inner.queries &&
+      { preview: (state, ctx, preview) => onPreview(stepOf(state, ctx), preview) },
     ...inner.activities &&
       { onActivity: (state, event, ctx) => onAttemptEvent(stepOf(state, ctx), event) },
     withInner: (change) => executorOf(change(inner), grid, definitions, rules),

@@ -6,11 +6,11 @@
 //    replicas' entities equal (core/host/store/group_version.ts).
 // 2. This box has fsynced its own vote for those writes. A leader counts its vote before the fsync,
 //    so until then only a minority may have the entry, and a crash of the leader can lose it.
-// 3. After the query has run, the local replica has confirmed that it leads, by a round of
-//    heartbeats (../../group/read_rounds.ts) or by its lease (../../group/lease.ts), and that its
-//    journal is open and has this executor's term.
-//    So no other executor has acknowledged a write,
-//    and neither has the target of a handover, which starts only once this journal is closed.
+// 3. After the query has arrived at this box, the local replica has confirmed that it leads, by a
+//    round of heartbeats (../../group/read_rounds.ts) or by its lease (../../group/lease.ts), and
+//    that its journal is open and has this executor's term. So no other executor had acknowledged a
+//    write when the query arrived, and neither had the target of a handover, which starts only once
+//    this journal is closed. The round may begin before the query runs: see early_round.ts.
 //
 // Until then the read keeps its place among the other steps. So a commit may confirm it first, or it
 // returns to its proxy in order.
@@ -47,6 +47,7 @@ export function beginReads({ ctx }: ExecutorStep): Reads {
     asked: undefined,
     ended: 0,
     confirmed: 0,
+    early: undefined,
   };
 }
 
@@ -61,6 +62,25 @@ export function writesOfRead(
 ): number | undefined {
   if (entityWrites === undefined || appends.length + sends.length + outputs.length > 1) return;
   return Math.max(entityWrites, settlingWrites);
+}
+
+/** Returns `UncommittedStep.arrivedAfter` for the step that has just run. */
+export function requestAtArrival(
+  { state, ctx, rules }: ExecutorStep,
+  reads: Reads | undefined,
+): number {
+  const early = reads?.early;
+  // A read may use only a round that began after the read had arrived at this box. It then sees every
+  // write that was acknowledged before it was sent:
+  //
+  // 1. No item after `early.last` has left the host's queue yet. So this read, like every message
+  //    that the agent has got, was in the box when the executor made `early.request`.
+  // 2. The replica answers a request only by a round that begins after it. If that confirms the term,
+  //    then no later term had begun when the read arrived.
+  // 3. The agent's state has all writes of this term and of earlier ones, whenever the read runs. A
+  //    write that is newer than the round was concurrent with the read, and may show once committed.
+  const wasWaiting = early !== undefined && rules.hadArrived(ctx.system.dequeued, early.last);
+  return wasWaiting ? early.request - 1 : state.request;
 }
 
 /**
@@ -115,18 +135,20 @@ export function takeReads(step: ExecutorStep, reads: Reads): PendingReadAnswers 
   let answers: PendingReadAnswers | undefined;
   let isLeased: boolean | undefined;
   for (const each of held.splice(reads.examined)) {
-    const { ranAfter = Infinity, load, sends } = each;
+    const { arrivedAfter = Infinity, load, sends } = each;
     const commit = commitOf(reads, each);
     if (commit === undefined) held.push(each);
-    else if (ranAfter < reads.confirmed || (isLeased ??= step.rules.mayRead(holdsLease(step)))) {
+    else if (
+      arrivedAfter < reads.confirmed || (isLeased ??= step.rules.mayRead(holdsLease(step)))
+    ) {
       (answers ??= new Map()).getOrInsert(commit.boxWrites, []).push(...sends);
       if (load) uncommitted[load.cause] -= load.length;
     } else {
       held.push(each);
       // A read whose confirmation has failed is left to the next commit.
-      if (ranAfter < reads.ended) continue;
+      if (arrivedAfter < reads.ended) continue;
       reads.unconfirmed++;
-      reads.wantedAfter = Math.max(reads.wantedAfter, ranAfter);
+      reads.wantedAfter = Math.max(reads.wantedAfter, arrivedAfter);
     }
   }
   assert(uncommitted.mail >= 0 && uncommitted.timers >= 0, "a read's load is subtracted once");
@@ -153,7 +175,7 @@ export function takeConfirmation(
   reads.confirmed = id;
   if (committing === undefined) return answers;
   committing.steps = committing.steps.filter((each) => {
-    const commit = (each.ranAfter ?? Infinity) < id ? commitOf(reads, each) : undefined;
+    const commit = (each.arrivedAfter ?? Infinity) < id ? commitOf(reads, each) : undefined;
     if (commit !== undefined) answers.getOrInsert(commit.boxWrites, []).push(...each.sends);
     return commit === undefined;
   });
@@ -161,7 +183,7 @@ export function takeConfirmation(
 }
 
 /** Whether the local replica confirms this executor's term at once, without a round of heartbeats. */
-function holdsLease(step: ExecutorStep): boolean {
+export function holdsLease(step: ExecutorStep): boolean {
   return isOwnTerm(step, step.ctx.system.readAlone(replicaOf(step), { kind: "confirm" }));
 }
 

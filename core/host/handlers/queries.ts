@@ -65,7 +65,10 @@ function latestWriteOf(
 }
 
 /** Whether a caller is a client or a gateway, which takes its answers in any order. */
-function matchesByTag(caller: AgentId, { grid, definitions, isClient }: HostOptions): boolean {
+export function matchesByTag(
+  caller: AgentId,
+  { grid, definitions, isClient }: Pick<HostOptions, "grid" | "definitions" | "isClient">,
+): boolean {
   const type = grid.agents.get(caller)?.type;
   if (type === undefined) return isClient?.(caller) ?? false;
   const system = definitions.get(type)?.system;

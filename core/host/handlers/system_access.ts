@@ -89,6 +89,14 @@ export class SystemAccess {
     return this.#effects.host.nextReceiver() === this.#context.self;
   }
 
+  /**
+   * How many items have left the host's queue. The queue keeps their order of arrival, so no message
+   * that it has delivered so far has a higher number in that order. Compare it with `MailPreview.last`.
+   */
+  get dequeued(): number {
+    return this.#effects.host.dequeued();
+  }
+
   /** Whether this host keeps the data of agents with `keyedBy` in stores. */
   get hasStores(): boolean {
     return this.instance.storage !== undefined;

@@ -3,6 +3,7 @@
 
 import { compactAgent } from "../handlers/compaction.ts";
 import type { CompactionPass } from "../../contract/compaction.ts";
+import type { MailPreview } from "../../contract/definition.ts";
 import { proxyOn } from "../../grid/parts.ts";
 import type { AgentId, BoxId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
@@ -117,12 +118,12 @@ export class Dispatcher {
 
   runHook(
     context: RecordingContext | undefined,
-    hook: "leave" | "regrid" | "inherit",
-    predecessor?: AgentInstance,
+    hook: "leave" | "regrid" | "inherit" | "preview",
+    argument?: AgentInstance | MailPreview,
   ): void {
     const handler = context?.instance.definition.system?.[hook] as Handler | undefined;
     if (handler === undefined || context?.instance.status !== "running") return;
-    this.#run(context, context.self, handler, context, predecessor);
+    this.#run(context, context.self, handler, context, argument);
   }
 
   /** Lets each running agent retry the work that awaits its next start. */

@@ -5,6 +5,9 @@
 //
 // Messages for an agent whose store is behind with flushing wait in its backlog too, with or
 // without a budget.
+//
+// A step also ends when an executor has acted on a preview (previews.ts), so that the driver sends
+// the resulting messages before the next step runs the batch.
 
 import type { AgentId } from "../../id.ts";
 import type { Batch, Input, MailInput } from "../../messages/envelope.ts";
@@ -12,6 +15,7 @@ import { AgentBacklog } from "./backlog.ts";
 import type { Budget } from "../budget.ts";
 import type { Dispatcher, Hosted, Item } from "./dispatcher.ts";
 import { awaitsStore, inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
+import { Previews } from "./previews.ts";
 import type { Timer } from "../timers.ts";
 import { assert } from "../../error.ts";
 import type { EffectRecorder } from "../handlers/effects.ts";
@@ -31,6 +35,7 @@ type HostParts = { readonly effects: EffectRecorder; readonly queue: Queue<Item>
 export class Scheduler {
   readonly #parts: HostParts;
   readonly #dispatcher: Dispatcher;
+  readonly #previews: Previews;
   readonly #itemsMax: number;
   readonly #queueMax: number;
   readonly #outerBudget: Budget | undefined;
@@ -47,6 +52,7 @@ export class Scheduler {
   constructor(parts: HostParts, dispatcher: Dispatcher) {
     this.#parts = parts;
     this.#dispatcher = dispatcher;
+    this.#previews = new Previews(parts.queue, dispatcher);
     const { stepMailMax = 1024, queueMax = 100_000, outerBudget } = parts.effects.options;
     this.#itemsMax = stepMailMax;
     this.#queueMax = queueMax;
@@ -80,7 +86,7 @@ export class Scheduler {
     return this.#work(this.#itemsMax, inputs.length > 0);
   }
 
-  /** A fast path for `step([mail])`: the message skips the queue if nothing is ahead of it. */
+  /** A fast path for `step([mail])`: the message runs at once if nothing is ahead of it. */
   deliver(mail: MailInput): Batch {
     const { queue, effects } = this.#parts;
     if (
@@ -88,6 +94,9 @@ export class Scheduler {
       this.#backlogs.size > 0 || effects.unsynced.ready.size > 0 ||
       (effects.timers.nextAt() ?? Infinity) <= effects.now
     ) return this.step([mail]);
+    // The queue numbers every input: see `SystemAccess.dequeued`.
+    queue.push(mail);
+    queue.shift();
     if (!this.#tryDefer(mail, undefined)) this.#dispatcher.deliver(mail.envelope);
     // No timer was due before, and timers armed since are for a later step.
     if (queue.size > 0) return this.#work(this.#itemsMax - 1, true);
@@ -131,6 +140,7 @@ export class Scheduler {
       } else if (ready.size > 0) this.#deliverSynced();
       // Without a budget, a backlog goes first, since the queue may never be empty.
       else if (budget !== undefined || !this.#continueTurn(undefined)) {
+        if (this.#previews.isDue && this.#runsQueueNow && this.#previews.show()) break;
         const item = queue.shift();
         if (item === undefined) {
           if (budget === undefined || !this.#continueTurn(budget)) break;
@@ -148,6 +158,11 @@ export class Scheduler {
     // With the budget spent, backlogs do not make the batch busy. The driver takes the next step
     // when it has renewed the budget.
     return effects.finish(queue.size + ready.size > 0 || (hasWork && (budget?.leftMs ?? 1) > 0));
+  }
+
+  /** False if agents' messages would now move to their backlogs, and run at some later time. */
+  get #runsQueueNow(): boolean {
+    return this.#backlogs.size === 0 && (this.#parts.effects.budget?.hasTime() ?? true);
   }
 
   /**
