@@ -159,7 +159,7 @@ export interface WriterListener {
 
 export class StoreWriter {
   readonly #listener: WriterListener;
-  /** The thread, started by the first request, since most boxes have no store. */
+  /** The thread, started only when needed, since most boxes have no store. */
   #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
   /** The requests to post to the thread. Each step of a generator posts one message. */
   readonly #outbox: Generator<void, void>[] = [];
@@ -182,6 +182,11 @@ export class StoreWriter {
     this.#started.onFailure = (error) => this.#listener.onFailure?.(error);
     this.#started.onProgress = () => this.#listener.onProgress?.();
     return this.#started;
+  }
+
+  /** Starts the thread before its first request. That blocks the caller for tens of milliseconds. */
+  start(): void {
+    void this.#thread;
   }
 
   /** The paths of the stores for which the thread still has work. */
