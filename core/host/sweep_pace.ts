@@ -30,6 +30,9 @@ const batchLimits = {
  */
 const busyMs = { perCall: 4, most: 100 };
 
+/** On a busy box, a batch is followed by a pause of at least `factor` times its duration, up to `msMax`. */
+const slowBatchPause = { factor: 4, msMax: 100 };
+
 /** Work that nothing waits for begins to hurry only once the box has been idle for this long. */
 const patientMs = 50;
 
@@ -61,6 +64,10 @@ export class SweepPace {
   #watchedUntil = -Infinity;
   /** The time of the step that has run the latest batch. */
   #sweptAt = -Infinity;
+  /** How long the latest batch took, if the box was busy; otherwise 0. */
+  #busyBatchMs = 0;
+  /** When the latest call of `run` has asked to be called again. */
+  #dueAt = Infinity;
 
   constructor(clock: { now(): number }) {
     this.#clock = clock;
@@ -84,22 +91,42 @@ export class SweepPace {
    * step runs at most one batch.
    */
   run(now: number, sweep: PacedSweep, runBatch: (batch: SweepBatch) => void): number {
+    this.#discountStall(now);
     this.#watchedUntil = now + watchMs;
     const idleAt = this.#busyUntil + (sweep.isUrgent ? 0 : patientMs);
-    const pauseMs = sweepPauseMs(sweep.isUrgent) * batchLimits.busy.rows.most / sweptAtOnce.rows;
     const box = now >= idleAt ? "idle" : "busy";
-    const isDue = box === "idle" ? now !== this.#sweptAt : now >= this.#sweptAt + pauseMs;
+    const isDue = box === "idle" ? now !== this.#sweptAt : now >= this.#busyTurnOf(sweep);
     if (isDue) {
       const { ms, rows: { least, most }, length } = batchLimits[box];
       const rows = Math.min(Math.max(Math.floor(sweep.rowsPerMs * ms), least), most);
       const begunAt = this.#clock.now();
       this.#sweptAt = now;
       runBatch({ rows, length, box });
+      const tookMs = this.#clock.now() - begunAt;
+      this.#busyBatchMs = box === "busy" ? tookMs : 0;
       // The next batch is at most twice as large, since later entities may be slower.
-      sweep.rowsPerMs = rows / Math.max(this.#clock.now() - begunAt, ms / 2);
+      sweep.rowsPerMs = rows / Math.max(tookMs, ms / 2);
     }
     // A sweep that has just had a batch waits a little longer than the others, so all take turns.
-    const waitMs = Math.max(0, Math.min(this.#sweptAt + pauseMs, idleAt) - now);
-    return waitMs + (isDue ? 2 : 1) * idlePauseMs;
+    const waitMs = Math.max(0, Math.min(this.#busyTurnOf(sweep), idleAt) - now) +
+      (isDue ? 2 : 1) * idlePauseMs;
+    this.#dueAt = now + waitMs;
+    return waitMs;
+  }
+
+  /** When a sweep may run its next batch, if the box is busy then. */
+  #busyTurnOf({ isUrgent }: PacedSweep): number {
+    const usualMs = sweepPauseMs(isUrgent) * batchLimits.busy.rows.most / sweptAtOnce.rows;
+    const { factor, msMax } = slowBatchPause;
+    return this.#sweptAt + Math.max(usualMs, Math.min((1 + factor) * this.#busyBatchMs, msMax));
+  }
+
+  /**
+   * Keeps a box busy for as long as it would have been if the sweep's timer had fired on time. A
+   * thread that has stalled has counted no calls, although they wait in its sockets.
+   */
+  #discountStall(now: number): void {
+    const leftMs = Math.min(this.#busyUntil - this.#dueAt, busyMs.most);
+    if (leftMs > 0) this.#busyUntil = Math.max(this.#busyUntil, now + leftMs);
   }
 }

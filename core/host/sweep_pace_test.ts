@@ -1,6 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../tests/rigs/stored.ts";
 import { Budget } from "./budget.ts";
+import { rowsFactorMax } from "./disk/free_space.ts";
+import { busyRows } from "./store/sweep_flushes.ts";
 import { SweepPace } from "./sweep_pace.ts";
 
 /** Runs sweeps for a virtual second, with a message in each millisecond. Returns their batches. */
@@ -50,13 +52,35 @@ Deno.test("slow code gets small batches", () => {
   assertEquals(Math.max(...batchesOf({ msPerRow: 1, message: call })[0].slice(1)), 8);
 });
 
+Deno.test("slow code takes at most a fifth of a busy box", () => {
+  const spentMs = sum(batchesOf({ msPerRow: 1, message: call })[0].slice(1));
+  assert(spentMs > 150 && spentMs <= 200, `${spentMs}`);
+});
+
+Deno.test("a box whose thread has stalled stays busy, until its calls have really stopped", () => {
+  for (const isUrgent of [true, false]) {
+    for (const stallMs of [150, 5000]) {
+      const pace = new SweepPace({ now: () => 0 });
+      const sweep = { isUrgent, rowsPerMs: 0 };
+      const boxes = [];
+      const run = (now) => now + pace.run(now, sweep, ({ box }) => boxes.push(box));
+      for (let count = 0; count < 25; count++) pace.noteCall(0);
+      const resumedAt = run(0) + stallMs;
+      let now = run(resumedAt);
+      assertEquals(boxes, ["busy", "busy"]);
+      while (boxes.at(-1) === "busy") now = run(now);
+      assert(now - resumedAt > 50 && now - resumedAt < 155, `${now - resumedAt}`);
+    }
+  }
+});
+
 const size = 1500;
 const index = ({ notes }) => ({ note: notes[0] });
 
 /** An agent with a time budget, which has just started with other code. */
-function deploy(before, after) {
+function deploy(before, after, count = size) {
   const agent = new Accounts(accountOf(before), { builtAtOnce: 0 });
-  for (let number = 0; number < size; number++) agent.act(`k${number}`, `note:${number % 3}`);
+  for (let number = 0; number < count; number++) agent.act(`k${number}`, `note:${number % 3}`);
   agent.checkpoint();
   agent.restart(accountOf(after));
   agent.host.limitBy(new Budget({ now: () => 0 }));
@@ -92,4 +116,68 @@ Deno.test("an idle box upgrades an entity once, for its row and for its index", 
   assert(count >= size && count < 1.1 * size, `${count}`);
   agent.flush();
   assertEquals(agent.inspect("count", { where: { note: "new 1" } }).count, size / 3);
+});
+
+/**
+ * Calls an agent in each virtual millisecond, and runs the flushes that are due, until `isDone`.
+ * Returns the most rows that the store has lacked.
+ */
+function serveUntil(agent, flushMs, isDone) {
+  const { data } = agent;
+  let flush;
+  let unflushedMax = 0;
+  for (let ms = 0; !isDone(); ms++) {
+    assert(ms < 10_000, "the sweep ends");
+    agent.notesOf("k1");
+    agent.advance(1);
+    if (flush !== undefined) assert(data.load < 0.5 || isDone(), "no flush is hurried");
+    else if (data.load >= 1) flush = { rows: data.rows.count, end: agent.beginFlush(), at: ms };
+    unflushedMax = Math.max(unflushedMax, data.rows.count + (flush?.rows ?? 0));
+    if (flush !== undefined && ms >= flush.at + flushMs) flush = void flush.end();
+  }
+  return unflushedMax;
+}
+
+/** Sets the limits of a box with a small store, which alone would flush none of the sweep's rows. */
+function withLargeFlushes(agent) {
+  agent.data.rowsFactor = rowsFactorMax;
+  return agent;
+}
+
+const manyRows = 3 * busyRows;
+const unflushedLimit = 2 * (busyRows + 64);
+
+Deno.test("a busy box builds an index in small flushes, and the first list finds all rows stored", () => {
+  const agent = withLargeFlushes(deploy({}, { index }, manyRows));
+  const unflushed = serveUntil(agent, 700, () => !agent.data.index.isBuilding);
+  assert(unflushed >= busyRows && unflushed <= unflushedLimit, `${unflushed}`);
+  assertEquals(agent.data.index.pendingKeys, []);
+  const { count, resume } = agent.inspect("count", { where: { note: "1" } });
+  assertEquals([count, resume], [manyRows / 3, undefined]);
+});
+
+Deno.test("a busy box upgrades its entities in small flushes", () => {
+  const agent = withLargeFlushes(deploy({}, { version: 2, upgrade: (old) => old }, manyRows));
+  const unflushed = serveUntil(agent, 700, () => agent.status.toUpgrade === 0);
+  assert(unflushed >= busyRows && unflushed <= unflushedLimit, `${unflushed}`);
+});
+
+Deno.test("a build on a busy box ends although new entities keep coming after the last one", () => {
+  const agent = deploy({}, { index });
+  let number = 10_000;
+  serveUntil(agent, 100, () => {
+    agent.act(`z${number++}`, "note:new");
+    return !agent.data.index.isBuilding;
+  });
+});
+
+Deno.test("a build on a busy box does not wait for a flush that the store refuses", () => {
+  const agent = deploy({}, { index });
+  agent.beginFlush();
+  agent.data.noteWrite("the disk is full");
+  for (let ms = 0; ms < 500; ms++) {
+    agent.notesOf("k1");
+    agent.advance(1);
+  }
+  assertEquals(agent.data.index.isBuilding, false);
 });

@@ -25,15 +25,20 @@ import { builtAtOnce } from "./rules.ts";
  */
 const sampleMax = { values: 32, entities: 512, length: 2_000_000 };
 
+/** Runs {@linkcode repairIndex}, and ends the sweep after the last entity. */
+export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, below?: string): void {
+  if (repairIndex(data, batch, below)) data.index.finish();
+}
+
 /**
- * Compares the next batch of entities with the index, and repairs the index. If a handler is
- * running, it must not have changed any entity yet.
+ * Compares the next batch of entities with the index, and repairs the index. Returns whether it has
+ * passed the last entity. If a handler is running, it must not have changed any entity yet.
  *
  * @param below A row key before which the batch ends.
  */
-export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, below?: string): void {
+export function repairIndex(data: KeyedData, batch: SweepBatch, below?: string): boolean {
   const { index, entities } = data;
-  if (index.from === undefined || entities.isOutdated) return;
+  if (index.from === undefined || entities.isOutdated) return false;
   const atOnce = Math.min(batch.rows, data.options.limits.rows);
   const differing = new Set<string>();
   let length = 0;
@@ -45,11 +50,11 @@ export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, bel
       return row === undefined ? [] : entities.reindex(key, isChanged);
     });
   for (const rowKey of index.findSkipped(atOnce)) {
-    if (length >= batch.length) return;
+    if (length >= batch.length) return false;
     repair(rowKey, true);
     index.forgetSkipped(rowKey);
   }
-  if (index.findSkipped(1).length > 0) return;
+  if (index.findSkipped(1).length > 0) return false;
   const { from } = index;
   const starts = batch.box ? comparedRows(data, from) : [];
   data.rows.withReadAhead(starts, { rows: atOnce, length: batch.length }, () => {
@@ -61,7 +66,7 @@ export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, bel
   });
   index.markStale([...differing]);
   if (index.isBuilding) data.touch();
-  if (entities.keys(index.from, 1).length === 0) index.finish();
+  return entities.keys(index.from, 1).length === 0;
 }
 
 /** Where the rows begin that are read to compare the entities from a row key on. */
