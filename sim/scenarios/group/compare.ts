@@ -9,6 +9,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { groupClientTimes, replicaTimes, scaledMs } from "../../../core/grid/timing.ts";
 import { pick } from "../../../core/random.ts";
 import { describeIssues, validate } from "../../../core/schema/schema.ts";
+import { topologyOf } from "../../grid/network.ts";
 import { gridScenario } from "../../grid/scenario.ts";
 import type { Scenario } from "../../search/scenario.ts";
 import { requestsOf } from "../../workload/operations.ts";
@@ -17,6 +18,7 @@ import { drawHoles, fill } from "../../workload/template.ts";
 import { TerminalCaller } from "../../workload/typist.ts";
 import { playOf, type Workload } from "../../workload/workload.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
+import { delayMsMaxOf } from "../../world/topology.ts";
 import { World } from "../../world/world.ts";
 import { namesOf } from "../suite.ts";
 import { outcomeIn, vrAsker } from "./asker.ts";
@@ -67,10 +69,8 @@ function callersOn(
 }
 
 /** The election timeout for a network; undefined if the default suits it. */
-function electionMsOf({ network }: Simulation): number | undefined {
-  const delaysMs = [{}, ...network?.links ?? []].map((link) => ({ ...network, ...link }))
-    .map(({ delayMs = 0, jitterMs = 0 }) => delayMs + jitterMs);
-  const ms = Math.ceil(delaysPerElection * Math.max(...delaysMs));
+function electionMsOf({ boxes, simulation: { network } }: GridOutline): number | undefined {
+  const ms = Math.ceil(delaysPerElection * delayMsMaxOf(network && topologyOf(network, boxes)));
   return ms > replicaTimes.viewChangeMs ? ms : undefined;
 }
 
@@ -123,7 +123,7 @@ export function comparedScenario(
   { boxes, simulation }: GridOutline,
   attrs: Attrs = {},
 ): Scenario {
-  const electionMs = electionMsOf(simulation);
+  const electionMs = electionMsOf({ boxes, simulation });
   const scaled = (times: { readonly [name: string]: number }) =>
     electionMs === undefined ? {} : mapValues(times, (ms) => scaledMs(ms, electionMs));
   const { leaseMs: _, ...times } = replicaTimes;
