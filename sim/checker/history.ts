@@ -26,6 +26,12 @@ export interface Call {
   readonly returnUs: number | undefined;
 }
 
+/**
+ * The client of a call, without its suffix. A client that gives up a request continues under a new
+ * name, `ann.1` after `ann.0`.
+ */
+export const personOf = ({ client }: Pick<Call, "client">): string => client.replace(/\.\d+$/, "");
+
 /** The calls that have answers, in the order in which those came. */
 export const byAnswer = (calls: readonly Call[]): Call[] =>
   calls.filter(({ returnUs }) => returnUs !== undefined)

@@ -5,7 +5,7 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Call } from "../checker/history.ts";
+import { type Call, personOf } from "../checker/history.ts";
 import type { RequestLine, SentMessage } from "./causes.ts";
 
 export interface Tally {
@@ -92,8 +92,7 @@ function busiestShareOf(messages: readonly SentMessage[]): number | undefined {
  * that has the name of the line's agent or box, or else one that began with the line.
  */
 function callFinder(calls: readonly Call[]): (line: RequestLine) => Call | undefined {
-  // A client gets a new number after the dot whenever it gives up.
-  const byClient = Map.groupBy(calls, ({ client }) => client.replace(/\.\d+$/, ""));
+  const byClient = Map.groupBy(calls, personOf);
   const byStart = new Map(calls.map((call) => [call.invokeUs, call]));
   const found = new Map<RequestLine, Call | undefined>();
   const find = ({ agent, box, atUs }: RequestLine) => {

@@ -6,7 +6,7 @@ import type { GridStages } from "../world/staging.ts";
 import type { StepPointer } from "../world/failure.ts";
 import type { Code } from "../world/upgrade.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Call } from "../checker/history.ts";
+import { type Call, personOf } from "../checker/history.ts";
 import { abbreviatorOf } from "./narrative/abbreviations.ts";
 import { nameOf, type NarratedEntity, type StoryEntry, type ToldLine } from "./narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "./narrative/focus.ts";
@@ -207,7 +207,7 @@ function stepsOf(
   return calls.flatMap(({ client, invokeUs, returnUs }) => {
     const own = entries.filter(({ atUs, clients, isUndone }) =>
       atUs >= invokeUs && atUs <= (returnUs ?? Infinity) && !isUndone &&
-      clients.includes(client.replace(/\.\d+$/, ""))
+      clients.includes(personOf({ client }))
     );
     return returnUs === undefined ? own.filter(({ cause }) => !cause).slice(0, 1) : own.slice(-1);
   });

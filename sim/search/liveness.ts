@@ -3,7 +3,7 @@
 
 import { plural } from "../../core/text/wording.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
-import type { Call } from "../checker/history.ts";
+import { type Call, personOf } from "../checker/history.ts";
 import { formatMs } from "../world/event.ts";
 import { type FailureCause, RunFailure, timedOut } from "../world/failure.ts";
 import type { World } from "../world/world.ts";
@@ -70,8 +70,7 @@ function findAwaited(play: Play, waitedMs: number): FailureCause {
  * so its latest call says little.
  */
 export function unansweredIn(calls: readonly Call[]): { call: Call; seen: string } | undefined {
-  // A client gets a new number after the dot whenever it gives up.
-  const clients = Map.groupBy(calls, ({ client }) => client.replace(/\.\d+$/, ""));
+  const clients = Map.groupBy(calls, personOf);
   const waiting = [...clients].flatMap(([client, calls]) => {
     const [first, ...later] = calls.slice(calls.findLastIndex(isAnswered) + 1);
     return first === undefined ? [] : [{ client, first, later }];

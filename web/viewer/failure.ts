@@ -1,8 +1,9 @@
 // What went wrong, at the top of a page: what was expected and seen, and the calls that show it.
 
 import { type ComponentChild, h } from "preact";
+import { personOf } from "../../sim/checker/history.ts";
 import { briefly } from "./replay.ts";
-import { eventAt, eventsBehindFailure, ms, personOf } from "./run.ts";
+import { eventAt, eventsBehindFailure, ms } from "./run.ts";
 import { callStateOf } from "./timeline.ts";
 import type { TraceCall } from "./trace.ts";
 import { button, type ViewerState } from "./view.ts";

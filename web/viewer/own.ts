@@ -5,8 +5,8 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Pending } from "../../core/host/own_view.ts";
 import { groupOf, isPartOf } from "../../core/grid/parts.ts";
-import { isObject } from "../../sim/checker/history.ts";
-import { peopleOf, personOf, type ViewedRun } from "./run.ts";
+import { isObject, personOf } from "../../sim/checker/history.ts";
+import { peopleOf, type ViewedRun } from "./run.ts";
 import type { ChangesByAgent, Trace, TraceCall, TraceEvent, TraceHead } from "./trace.ts";
 
 /** Whether a trace looks any different without its internals. */

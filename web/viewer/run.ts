@@ -3,9 +3,10 @@
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { personOf } from "../../sim/checker/history.ts";
 import { type Span, spansIn } from "../../sim/report/diagram/layout.ts";
 import { ReplayedStates } from "./replay.ts";
-import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
+import type { Homes, Trace, TraceEvent } from "./trace.ts";
 
 export interface ViewedRun extends Trace {
   /** The boxes that send or receive messages. */
@@ -95,12 +96,6 @@ export const peopleOf = ({ head, events }: Trace): readonly string[] =>
  * begins with the activity's number.
  */
 const isTyped = ({ kind, text }: TraceEvent) => kind === "input" && !/^\S+ < {2}#/.test(text);
-
-/**
- * The client of a call, without its suffix. A client that gives up a request continues under a new
- * name, `ann.1` after `ann.0`.
- */
-export const personOf = ({ client }: TraceCall): string => client.replace(/\.\d+$/, "");
 
 /** The display name of a box: that of its client, or those of its agents if it has few. */
 export function nameOf({ head, clients }: ViewedRun, box: string): string {

@@ -5,13 +5,13 @@
 
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../../sim/report/diagram/layout.ts";
+import { personOf } from "../../sim/checker/history.ts";
 import { type LabelArea, labelHeight, Room, type Spot, widthOf } from "./labels.ts";
 import { runningAt, shardCountOf } from "./own.ts";
 import { briefly } from "./replay.ts";
 import {
   isLost,
   nameOf,
-  personOf,
   type RoleLabel,
   roleOf,
   sentIn,

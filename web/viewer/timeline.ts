@@ -4,10 +4,11 @@
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../../sim/report/diagram/layout.ts";
 import { shorten } from "../../sim/report/diagram/mermaid.ts";
+import { personOf } from "../../sim/checker/history.ts";
 import { type LabelArea, labelHeight, Room, widthOf } from "./labels.ts";
 import { briefly } from "./replay.ts";
 import { mailWords, typeOf } from "./words.ts";
-import { eventAt, isLost, nameOf, personOf, sentIn, timeOf, type ViewedRun } from "./run.ts";
+import { eventAt, isLost, nameOf, sentIn, timeOf, type ViewedRun } from "./run.ts";
 import type { TraceCall, TraceEvent } from "./trace.ts";
 import type { ViewerState } from "./view.ts";
 
