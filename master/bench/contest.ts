@@ -2,6 +2,7 @@
 // care. Both run all the time and are measured in turn, so that other work on the machine slows
 // both equally. The result is their ratio within a round.
 
+import { percentile } from "../../core/data/percentile.ts";
 import type { Self } from "./process.ts";
 
 /** One side of a contest, Ovid or the ceiling, which can be measured repeatedly. */
@@ -146,16 +147,12 @@ export function spreadOf(values: readonly number[]): Spread {
     median: median(values),
     // The lower quartile is counted from the top, so that both quartiles are equally far from the
     // median. Of three values, it is the smallest.
-    lowerQuartile: -quantile(values.map((value) => -value), 0.75) || 0,
-    upperQuartile: quantile(values, 0.75),
+    lowerQuartile: -(percentile(values.map((value) => -value), 0.75) ?? 0) || 0,
+    upperQuartile: percentile(values, 0.75) ?? 0,
   };
 }
 
-/** The value below which the fraction `part` of the values lies; 0 for an empty list. */
-export function quantile(values: readonly number[], part: number): number {
-  return values.toSorted((a, b) => a - b)[Math.round(part * (values.length - 1))] ?? 0;
-}
-
+/** The median, or the lower of the two middle values; 0 for an empty list. */
 export function median(values: readonly number[]): number {
-  return quantile(values, 0.5);
+  return percentile(values, 0.5) ?? 0;
 }

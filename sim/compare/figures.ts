@@ -1,5 +1,6 @@
 // The figures of a comparison. Its tables, its CSV, its JSON and its plots all come from this list.
 
+import { percentile } from "../../core/data/percentile.ts";
 import { ownValue } from "../../core/data/record.ts";
 import { compareBytes } from "../../core/id.ts";
 import type { RunSample } from "./sample.ts";
@@ -26,11 +27,6 @@ const sum = (values: readonly number[]): number => values.reduce((all, each) => 
 
 const ratio = (part: number, whole: number): number | undefined =>
   whole > 0 ? part / whole : undefined;
-
-/** The least of the values that at least this share of them does not exceed. */
-export function percentile(values: readonly number[], share: number): number | undefined {
-  return Float64Array.from(values).sort()[Math.max(0, Math.ceil(share * values.length) - 1)];
-}
 
 /** The entry of one kind of operation, or without `kind` all entries. */
 function entriesOf<T>(byKind: { readonly [kind: string]: T }, kind: string | undefined): T[] {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { quantile } from "../../master/bench/contest.ts";
+import { percentile } from "../../core/data/percentile.ts";
 import { ovidAdmin } from "./admin/ovid.ts";
 import { postgresAdmin } from "./admin/postgres.ts";
 import type { AdminJob, AdminJobName, AdminProduct } from "./admin/product.ts";
@@ -72,7 +72,7 @@ async function p99During(
     if (randomInt(10) < 3) await product.move(keyOf(number), `${Math.random()}`.padEnd(60));
     else assert.equal(await product.customerOf(keyOf(number)), customerOf(number, count));
   });
-  return quantile(latencies, 0.99);
+  return percentile(latencies, 0.99) ?? 0;
 }
 
 /** The figures of a load without a job, and then with one. */

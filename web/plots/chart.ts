@@ -11,7 +11,8 @@ import { GridComponent, LegendComponent, TitleComponent } from "echarts/componen
 import { init, use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
 import { formatPoint, formatValue } from "../../sim/compare/axes.ts";
-import { type Figure, percentile } from "../../sim/compare/figures.ts";
+import { percentile } from "../../core/data/percentile.ts";
+import type { Figure } from "../../sim/compare/figures.ts";
 import type { Measurement, SweepResults } from "../../sim/compare/results.ts";
 
 use([CustomChart, LineChart, GridComponent, LegendComponent, TitleComponent, SVGRenderer]);

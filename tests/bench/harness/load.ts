@@ -1,7 +1,8 @@
 // Generates load, and times each call.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { median, quantile } from "../../../master/bench/contest.ts";
+import { percentile } from "../../../core/data/percentile.ts";
+import { median } from "../../../master/bench/contest.ts";
 import type { RowFigures, Settings } from "./benchmark.ts";
 import { costOf, memoryMb } from "./usage.ts";
 
@@ -124,9 +125,9 @@ export async function measureLoad(
     .map((kind) => [`${kind} p50`, median(latencies[kind] ?? [])]);
   return {
     "calls a second": 1000 * all.length / elapsedMs,
-    "p50, ms": quantile(all, 0.5),
-    "p99": quantile(all, 0.99),
-    "p99.9": quantile(all, 0.999),
+    "p50, ms": percentile(all, 0.5) ?? 0,
+    "p99": percentile(all, 0.99) ?? 0,
+    "p99.9": percentile(all, 0.999) ?? 0,
     "servers' µs a call": processorUs / all.length,
     "MB": memoryMb(),
     ...Object.fromEntries(medians),
