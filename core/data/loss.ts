@@ -1,6 +1,6 @@
 // Finds what a store would give back as something else: a subclass, a class instance or a getter.
 
-import { dataDepthMax, type Fields, isPlainObject, kindName } from "./data.ts";
+import { dataDepthMax, type Fields, isFields, isPlainObject, kindName } from "./data.ts";
 import { isObject } from "./record.ts";
 
 /** A value that would not come back as it is. */
@@ -37,10 +37,65 @@ export function findLoss(value: unknown, kept: unknown = value, depth = 0): Lost
       return { path: [name], kind: "a getter" };
     }
     const part = value[name];
-    if (typeof part === "string" || typeof part === "number") continue;
+    if (isScalar(part)) continue;
     const found = findLoss(part, (kept as Fields)[name] ?? null, depth + 1);
     if (found !== undefined) return (found.path.unshift(name), found);
   }
+}
+
+/** A field with more keys and values than this is too large to search after each step. */
+const searchedPartsMax = 200;
+
+/**
+ * Like {@linkcode findLoss}, but skips the large fields of a state.
+ *
+ * @param large Remembers the large values, since even listing the keys of a wide object takes long.
+ */
+export function findLossInSmallFields(
+  state: unknown,
+  large: WeakSet<object>,
+): LostValue | undefined {
+  if (!isFields(state) || large.has(state) || Object.keys(state).length > searchedPartsMax) {
+    return isSkipped(state, large) ? undefined : findLoss(state);
+  }
+  const kept = { ...state };
+  for (const name in kept) if (isSkipped(kept[name], large)) kept[name] = null;
+  return findLoss(state, kept);
+}
+
+function isSkipped(value: unknown, large: WeakSet<object>): boolean {
+  if (!isObject(value)) return false;
+  if (large.has(value) || isSmallMapOfScalars(value)) return true;
+  const isLarge = partsLeftAfter(value, searchedPartsMax) < 0;
+  if (isLarge) large.add(value);
+  return isLarge;
+}
+
+/** Such a Map has nothing to find. This check takes a fraction of the time that listing its items does. */
+function isSmallMapOfScalars(object: object): boolean {
+  if (!(object instanceof Map) || 2 * object.size > searchedPartsMax) return false;
+  let isPlain = isStoredClass(object);
+  // During a snapshot, a Map's own `forEach` would first save all of its values: see capture_guard.ts.
+  Map.prototype.forEach.call(object, (part, key) => isPlain &&= isScalar(key) && isScalar(part));
+  return isPlain;
+}
+
+/** Subtracts the keys and values in an object from `left`, and stops below zero. */
+function partsLeftAfter(object: object, left: number): number {
+  if (ArrayBuffer.isView(object)) return left;
+  const isCollection = object instanceof Map || object instanceof Set;
+  if (isCollection && object.size > left) return -1;
+  const parts = isCollection
+    ? itemsOf(object)
+    : Array.isArray(object)
+    ? object
+    : Object.values(object);
+  left -= parts.length;
+  for (let at = 0; at < parts.length && left >= 0; at++) {
+    const part: unknown = parts[at];
+    if (isObject(part)) left = partsLeftAfter(part, left);
+  }
+  return left;
 }
 
 const lost = (kind: string): LostValue => ({ path: [], kind });
@@ -52,6 +107,9 @@ function findInList(list: readonly unknown[], kept: object, depth: number): Lost
   }
 }
 
+const isScalar = (value: unknown): value is string | number =>
+  typeof value === "string" || typeof value === "number";
+
 /** The elements of a Set, or the keys and values of a Map in turn. */
 function itemsOf(value: object): unknown[] {
   const items: unknown[] = [];
@@ -62,7 +120,7 @@ function itemsOf(value: object): unknown[] {
 
 function nameOf(items: readonly unknown[], at: number): string | number {
   const key = items[at - at % 2];
-  return typeof key === "string" || typeof key === "number" ? key : Math.floor(at / 2);
+  return isScalar(key) ? key : Math.floor(at / 2);
 }
 
 function isStoredClass(value: object): boolean {

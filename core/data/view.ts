@@ -3,7 +3,7 @@
 // has the same view.
 //
 // Built-in functions need a real Date and real bytes. So a Date gets setters that refuse a reader, and bytes are left to
-// the reader to watch.
+// the reader to watch, as is an instance of a class.
 
 import { dateAt, isPlainObject } from "./data.ts";
 import { isObject } from "./record.ts";
@@ -74,7 +74,7 @@ function findView(object: object): object {
   if (object instanceof Date && Object.isExtensible(object)) {
     return keep(object, Object.defineProperties(object, dateSetters));
   }
-  if (object instanceof Date || object instanceof Uint8Array) reader?.watch(object);
+  reader?.watch(object);
   return object;
 }
 

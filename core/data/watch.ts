@@ -18,16 +18,10 @@ export class MutationWatch {
   #slots: unknown[] = [];
   /** How many slots are in use. */
   #length = 0;
-  #sizes: (readonly [collection: object, size: number])[] | undefined;
 
   /** Grows with each object that is added. */
   get size(): number {
     return this.#length;
-  }
-
-  /** Watches only how many items an object has, if it is a collection. */
-  addSize(object: object): void {
-    (this.#sizes ??= []).push([object, sizeOf(object)]);
   }
 
   /** Watches an object, but not the objects in it. */
@@ -65,7 +59,6 @@ export class MutationWatch {
     if (slots.length > keptSlotsMax) this.#slots = [];
     else for (let at = 0; at < this.#length; at++) slots[at] = undefined;
     this.#length = 0;
-    this.#sizes = undefined;
   }
 
   /**
@@ -125,8 +118,7 @@ export class MutationWatch {
       } else isSame = hasContent(object, slots, next, end);
       if (!isSame) return { object, key: changedKey(object, slots.slice(at + 2, end)) };
     }
-    const resized = this.#sizes?.find(([object, size]) => sizeOf(object) !== size);
-    return resized && { object: resized[0], key: undefined };
+    return undefined;
   }
 }
 

@@ -122,48 +122,64 @@ function drawChange(random: Random, value: object): (value) => unknown {
 /** Calls `defineAgent` from code in sloppy mode. */
 const defineSloppily = new Function("define", "return (parts) => [define(parts)][0]")(defineAgent);
 
+const applying = {
+  durable: () => ({}),
+  record: z.tuple([z.string(), z.int(), z.boolean()]),
+  apply: (durable, [name, seed, mayBeLarge]) => void (durable[name] = valueOf(seed, mayBeLarge)),
+};
+
+/** An agent for each `Protection`, and one that has both `ctx.update` and `apply`. */
 const styles = {
-  "ctx.update": { parts: updated, mayBeLarge: true },
-  "sloppy code": { parts: updated, mayBeLarge: true, define: defineSloppily },
-  apply: {
-    parts: {
-      durable: () => ({}),
-      record: z.tuple([z.string(), z.int()]),
-      apply: (durable, [name, seed]) => void (durable[name] = valueOf(seed, true)),
-    },
-    mayBeLarge: true,
-  },
+  "ctx.update": { parts: updated },
+  "sloppy code": { parts: updated, define: defineSloppily },
+  apply: { parts: applying },
+  "apply and init": { parts: { ...applying, init: () => ({}) } },
+  "apply and ctx.update": { parts: { ...applying, ...updated } },
 };
 
 const valueOf = (seed: number, mayBeLarge: boolean) =>
   drawValue(seededRandom(BigInt(seed)), 3, mayBeLarge);
 
-for (const [style, { parts, mayBeLarge, define }] of Object.entries(styles)) {
+/** Draws a way to store a drawn value in a field, and the fields that it changes. */
+function drawStore(random: Random, parts: object, mayBeLarge: boolean): [Act, object] {
+  const [name, seed] = [pick(random, ["a", "b"]), randomInteger(random, 1, 1e6)];
+  const fields = () => ({ [name]: valueOf(seed, mayBeLarge) });
+  const stores: Act[] = [];
+  if ("apply" in parts) stores.push((_, ctx) => ctx.append([name, seed, mayBeLarge]));
+  if (parts.durable === updated.durable) stores.push((_, ctx) => ctx.update(fields()));
+  return [pick(random, stores), fields()];
+}
+
+/** Changes a copy of the state, and writes to the state what it has already. */
+const changeNothing = (change: (value) => unknown): Act => (durable) => {
+  change(structuredClone(durable));
+  Object.assign(durable, { ...durable });
+};
+
+for (const [style, { parts, define }] of Object.entries(styles)) {
   for (const keys of [{}, { keyedBy: "key" }]) {
-    Deno.test(`drawn changes in place fail, and the state stays that of a model: ${style}${keys.keyedBy ? ", keyed" : ""}`, () => {
+    Deno.test(`drawn changes in place fail, legal steps pass, and the state stays that of a model: ${style}${keys.keyedBy ? ", keyed" : ""}`, () => {
       for (let seed = 1n; seed <= 6n; seed++) {
         const random = seededRandom(seed);
         const { agent, step, read } = hosted({ ...parts, ...keys }, define);
         const model = {};
-        for (let round = 0; round < 12; round++) {
-          const [name, drawn] = [pick(random, ["a", "b"]), randomInteger(random, 1, 1e6)];
-          const store: Act = (_, ctx) =>
-            style === "apply"
-              ? ctx.append([name, drawn])
-              : ctx.update({ [name]: valueOf(drawn, mayBeLarge) });
+        for (let round = 0; round < 10; round++) {
+          // A state is small at first, and may become large in any later step.
+          const [store, fields] = drawStore(random, parts, round >= 4);
           const kind = pick(random, ["go", "get", "alarm", "result"]);
-          const after = { ...model, [name]: valueOf(drawn, mayBeLarge) };
+          const after = { ...model, ...fields };
           const order = kind === "get" ? "alone" : pick(random, ["alone", "before", "after"]);
           const change = drawChange(random, order === "after" ? after : model);
-          const error = step((durable, ctx) => {
+          const act = (each: Act): Act => (durable, ctx) => {
             if (order === "after") store(durable, ctx);
-            change(durable);
-            if (order === "before") store(durable, ctx);
-          }, kind);
+            each(durable, ctx);
+            if (order !== "after" && kind !== "get") store(durable, ctx);
+          };
           const where = `seed ${seed}, round ${round}`;
+          const error = step(order === "alone" ? change : act(change), kind);
           assertMatch(error, /in place|read only|not extensible|Cannot delete/, where);
           assertEquals(read(), model, where);
-          assertEquals(step(store), "", where);
+          assertEquals([step(act(changeNothing(change))), step(store)], ["", ""], where);
           assertEquals(read(), Object.assign(model, after), where);
           // The failed alarm or result runs again, and now changes nothing.
           agent.advance(60_000);
@@ -271,6 +287,13 @@ Deno.test("with apply, a change anywhere in a large field fails", () => {
   for (const change of changes) assertMatch(step(change), /changed durable.(list|map).* in place/);
   assertEquals(JSON.stringify(read(), (_, part) => part instanceof Map ? [...part] : part), before);
 });
+
+class Tally extends Map {}
+
+class Money {
+  cents = 1;
+  taxes = [];
+}
 
 /** An agent whose record `n` adds so many rows. A state of 25,000 is too large for the sample. */
 const growing = {
@@ -433,9 +456,58 @@ for (const keys of [{}, { keyedBy: "key" }]) {
     assertEquals(error, "");
   });
 
-  Deno.test(`a subclass or a getter that apply stores in a large field survives a restart, ${where}`, () => {
+  Deno.test(`what apply cannot store fails in a small field beside a large one, ${where}`, () => {
+    const random = seededRandom(1n);
+    const wrappers = [
+      (part, others) => [...others, part],
+      (part, others) => new Set([part, ...others]),
+      (part, others) => new Map([...others.entries(), ["part", part]]),
+      (part, others) => new Map([[part, 1], ...others.entries()]),
+      (part, others) => ({ ...others, part }),
+    ];
+    let value;
+    const { agent, step } = hosted({
+      ...keys,
+      durable: () => ({ list: rows(300) }),
+      record: z.null(),
+      apply: (durable) => void (durable.a = value),
+    });
+    // The sample would find some of these too.
+    agent.options = { checks: false, monitor: ({ handler, args }) => handler(...args) };
+    agent.restart();
+    for (let round = 0; round < 40; round++) {
+      const [kind, lost] = pick(random, [
+        ["a Money", new Money()],
+        ["a Tally", new Tally()],
+        ["a getter", Object.defineProperty({}, "n", { enumerable: true, get: () => 1 })],
+        ["a function", () => {}],
+      ]);
+      const others = Array.from({ length: randomInteger(random, 0, 45) }, (_, n) => n);
+      value = pick(random, wrappers)(pick(random, wrappers)(lost, others), others);
+      const error = step((_, ctx) => ctx.append(null));
+      assertMatch(error, new RegExp(`store ${kind} at durable.a`), `round ${round}`);
+    }
+  });
+
+  Deno.test(`a change fails inside an instance of a class, which has no view, ${where}`, () => {
+    const durable = () => ({ list: rows(300), price: new Money() });
+    const { step } = hosted({ ...growing, ...keys, durable }, undefined, {
+      stores: new MapStores(),
+    });
+    assertMatch(step(({ price }) => price.cents++), /changed durable.price in place/);
+    assertMatch(step(({ price }) => price.taxes.push(1)), /changed durable.price.taxes in place/);
+  });
+
+  Deno.test(`a step fails if it makes a state both large and unfit for a replay, ${where}`, () => {
+    const apply = ({ list }) => void list.push(...rows(300), new Money());
+    const { step } = hosted({ ...growing, ...keys, apply });
+    assertMatch(step((_, ctx) => ctx.append(0)), /Cannot store a Money at durable.*list\[300\]/);
+  });
+
+  Deno.test(`an instance or a getter that apply stores in a large field survives a restart, ${where}`, () => {
     const values = [
-      () => new (class Tally extends Map {})(),
+      () => new Money(),
+      () => new Tally(),
       () => ({
         n: 1,
         get twice() {
@@ -505,10 +577,6 @@ Deno.test("an agent with apply can update a large state from its own parts", () 
 });
 
 Deno.test("storing a subclass, a class instance or a getter fails, by ctx.update or by apply", () => {
-  class Tally extends Map {}
-  class Money {
-    cents = 1;
-  }
   const total = { enumerable: true, get: () => 1 };
   const values = [
     [z.map(z.string(), z.int()), () => new Tally(), "a Tally"],
@@ -522,17 +590,17 @@ Deno.test("storing a subclass, a class instance or a getter fails, by ctx.update
     const updating = hosted({ durable: z.object({ a: z.array(schema).default([]) }) });
     const error = updating.step((_, ctx) => ctx.update({ a: [make()] }));
     assertMatch(error, new RegExp(`durable.a\\[0\\].* is ${kind}`));
-    const applying = hosted({
+    const appending = hosted({
       keyedBy: "key",
       durable: () => ({ a: [] }),
       record: z.null(),
       apply: ({ a }) => void a.push(make()),
     });
     assertMatch(
-      applying.step((_, ctx) => ctx.append(null)),
+      appending.step((_, ctx) => ctx.append(null)),
       new RegExp(`store ${kind} at durable.a`),
     );
-    assertEquals([updating.read(), applying.read()], [{ a: [] }, { a: [] }]);
+    assertEquals([updating.read(), appending.read()], [{ a: [] }, { a: [] }]);
   }
 });
 

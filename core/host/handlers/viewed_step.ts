@@ -53,7 +53,7 @@ export class ViewedStep implements ViewReader {
     // A comparison is much faster than a new copy.
     if (!isForApply || this.findChange() === undefined) return;
     this.#watch?.clear();
-    for (const part of this.#unprotected ?? []) this.#watch?.add(part);
+    for (const part of this.#unprotected ?? []) this.#compare(part);
   }
 
   findChange(): Mutation | undefined {
@@ -69,9 +69,17 @@ export class ViewedStep implements ViewReader {
   watch(object: object): void {
     if (this.#unprotected?.has(object)) return;
     (this.#unprotected ??= new Set()).add(object);
-    (this.#watch ??= new MutationWatch()).add(object);
+    this.#compare(object);
+  }
+
+  #compare(object: object): void {
+    const watch = this.#watch ??= new MutationWatch();
+    if (!watch.addDeep(object, instancePartsMax)) watch.add(object);
   }
 }
+
+/** An instance of a class hands out its parts without views. They are compared too, up to about so many. */
+const instancePartsMax = 200;
 
 /** About how many values of a volatile state one step searches. Larger collections are skipped. */
 const searchedValuesMax = 200;
