@@ -10,6 +10,7 @@ import { CostMeter } from "./meter.ts";
 import {
   burstLength,
   creation,
+  measuredAgents,
   type MeasuredClients,
   type MeasuredOperation,
   operations,
@@ -48,10 +49,8 @@ export class MeasuredGrid implements AsyncDisposable {
     const folder = Deno.makeTempDirSync({ dir: scratch });
     this.#servers = new Servers(folder, { OVID_COST: JSON.stringify(settings) });
     const site = { servers: this.#servers, ovid: command, sources: join(ROOT, "tests/bench") };
-    this.#boxes = new BenchBoxes(site, ports.map((port) => `127.0.0.1:${port}`), {
-      orders: { type: "./order.ts" },
-      flows: { type: "./workflow.ts", activities: "./steps.ts" },
-    }).startNew();
+    const addresses = ports.map((port) => `127.0.0.1:${port}`);
+    this.#boxes = new BenchBoxes(site, addresses, measuredAgents).startNew();
   }
 
   /** Creates the orders, and uses each operation, so that leaders are elected and activity processes run. */
@@ -109,15 +108,17 @@ export class MeasuredGrid implements AsyncDisposable {
   async #connect(): Promise<MeasuredClients> {
     const { AgentClient } = await import(this.#program.clientModule);
     const options = { boxes: this.#boxes, clock: this.meter.clock };
+    const connect = (agent: keyof MeasuredClients) => new AgentClient({ agent, ...options });
     return {
-      orders: new AgentClient({ agent: "orders", ...options }),
-      flows: new AgentClient({ agent: "flows", ...options }),
+      orders: connect("orders"),
+      flows: connect("flows"),
+      datedOrders: connect("datedOrders"),
+      counters: connect("counters"),
     };
   }
 
   async #disconnect(): Promise<void> {
-    await this.#clients?.orders.close();
-    await this.#clients?.flows.close();
+    for (const client of Object.values(this.#clients ?? {})) await client.close();
     this.#clients = undefined;
   }
 }

@@ -2,13 +2,28 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { AgentClient } from "../../client/mod.ts";
+import type counters from "../../tests/bench/agents/counters.ts";
+import type datedOrder from "../../tests/bench/agents/dated_order.ts";
 import type order from "../../tests/bench/agents/order.ts";
 import type workflow from "../../tests/bench/agents/workflow.ts";
 
 export interface MeasuredClients {
   readonly orders: AgentClient<typeof order>;
   readonly flows: AgentClient<typeof workflow>;
+  /** Its answer reuses the schema of its state, which has defaults. */
+  readonly datedOrders: AgentClient<typeof datedOrder>;
+  /** It has `apply`, and a large state. */
+  readonly counters: AgentClient<typeof counters>;
 }
+
+/** The entries of the grid, each under the name of its client. */
+export const measuredAgents: Record<keyof MeasuredClients, { type: string; activities?: string }> =
+  {
+    orders: { type: "./order.ts" },
+    flows: { type: "./workflow.ts", activities: "./steps.ts" },
+    datedOrders: { type: "./dated_order.ts" },
+    counters: { type: "./counters.ts" },
+  };
 
 export interface MeasuredOperation {
   readonly name: string;
@@ -31,16 +46,20 @@ const lines = [1, 2, 3, 4].map((units) => ({
 }));
 
 const orderOf = (serial: number): string => `order-${10_000 + serial % orderCount}`;
+const datedOrderOf = (serial: number): string => orderOf(serial % burstLength);
 const customerOf = (serial: number): string => `c${serial % 32}`;
 
 /** The operation whose bursts create all orders that the other operations use. */
 export const creation: MeasuredOperation = {
   name: "create",
   bursts: orderCount / burstLength,
-  async call({ orders }, serial): Promise<void> {
+  async call({ orders, datedOrders }, serial): Promise<void> {
     const fields = { customer: customerOf(serial), address: "a".repeat(60), lines };
     const { revision } = await orders.ask({ type: "create", order: orderOf(serial), ...fields });
     assertEquals(revision, 1);
+    if (serial >= burstLength) return;
+    const order = { ...fields, status: "placed", at: 1 };
+    await datedOrders.ask({ type: "create", key: datedOrderOf(serial), order });
   },
 };
 
@@ -77,5 +96,19 @@ export const operations: readonly MeasuredOperation[] = [{
   async call({ flows }, n): Promise<void> {
     const run = await flows.ask({ type: "start", key: `flow-${n}`, input: { n }, wait: true });
     assertEquals(run.output, n + 3);
+  },
+}, {
+  name: "read with defaults",
+  bursts: 32,
+  async call({ datedOrders }, serial): Promise<void> {
+    const found = await datedOrders.ask({ type: "get", key: datedOrderOf(serial) });
+    assertEquals(found.lines.length, lines.length);
+  },
+}, {
+  name: "append",
+  bursts: 32,
+  async call({ counters }, serial): Promise<void> {
+    const { total } = await counters.ask({ type: "increment", key: `k${serial % burstLength}` });
+    assert(total > 0, "an increment counts");
   },
 }];
