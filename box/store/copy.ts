@@ -27,7 +27,8 @@ import { deleteOldIndexRows, isOldIndexRow } from "./legacy/format7_index.ts";
 import { createListTables, hasListTables, listLayout } from "./lists/tables.ts";
 import { listParts } from "./lists/update.ts";
 import { rowIdParts } from "./row_ids.ts";
-import { loadCommitParts, openToWrite, openWithoutJournal } from "./sqlite.ts";
+import { openToWrite, openWithoutJournal } from "./sqlite.ts";
+import { loadCommitParts } from "./transaction.ts";
 
 /** How many characters of rows are inserted at once. */
 const batchLength = 500_000;

@@ -13,8 +13,9 @@ import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
 import { lineOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
-import { commitTo, loadCommitParts, openToWrite } from "./sqlite.ts";
-import { partSizes } from "./writer.ts";
+import { openToWrite } from "./sqlite.ts";
+import { commitTo, loadCommitParts } from "./transaction.ts";
+import { partSizes, waitingPartsMax } from "./writer.ts";
 
 const agent = agentId("orders");
 
@@ -43,7 +44,10 @@ Deno.test("StoreFolder: a transaction of several messages stays whole, and keeps
     (_, at) => ["entity", `k${at}`, "old"],
   );
   await Promise.all([
-    assertRejects(() => place.stores.write(refused, [...rows, ["entity", "b", {}]]), OvidError),
+    // By their keys, one of the bad rows is in the first part, and one in the last.
+    ...["b", "z"].map((key) =>
+      assertRejects(() => place.stores.write(refused, [...rows, ["entity", key, {}]]), OvidError)
+    ),
     place.stores.write(refused, []),
     place.stores.write(kept, rows),
     place.stores.write(kept, [["entity", "k0", "new"]]),
@@ -194,6 +198,21 @@ Deno.test("StoreFolder: one turn works on one part of a transaction", async () =
   assertEquals(parts, 1);
   await written;
   assertEquals(parts, Math.ceil(rows.length / partSizes.paced));
+});
+
+Deno.test("StoreFolder: only a few parts of a transaction wait for the writer's thread", async () => {
+  await using place = open();
+  const store = place.stores.open(place.stores.create(agent).name);
+  const value = "x".repeat(1_000_000);
+  const rows = Array.from({ length: 3 * waitingPartsMax }, (_, at) => ["entity", `k${at}`, value]);
+  const waiting: number[] = [];
+  let taken = 0;
+  place.stores.onProgress = () => taken++;
+  store.onPart = () => waiting.push(waiting.length + 1 - taken);
+  place.stores.hurry();
+  await place.stores.write(store, rows);
+  assertEquals(waiting.length, rows.length);
+  assertEquals(waiting.filter((count) => count > waitingPartsMax), []);
 });
 
 Deno.test("a start reads from a store's log, and leaves its copy to the writer's thread", async () => {

@@ -208,8 +208,10 @@ interface PacerParts extends SqliteModules {
 }
 
 export interface Pacer {
-  /** Runs a transaction, which calls `rest` often, and makes it durable. A failed sync is fatal. */
-  commit(transact: (rest: () => void) => void): void;
+  /** Call before the transaction begins. Returns the function that it must call often. */
+  begin(): () => void;
+  /** Runs `finish`, which commits the transaction or throws, and makes it durable. A failed sync is fatal. */
+  commit(finish: () => void): void;
   /** Copies most of the transaction into the main file. The next checkpoint completes that, and syncs it. */
   copyAhead(): void;
 }
@@ -267,16 +269,19 @@ export function pacerOf(
   }
 
   return {
-    commit(transact) {
+    begin() {
       let leftMs = pace.restMs / 2;
       let restedAt = performance.now();
       database.exec("pragma synchronous = normal");
+      return () => {
+        if (leftMs <= 0 || performance.now() < restedAt + workMs) return;
+        leftMs = rest(pauseMs) ? leftMs - pauseMs : 0;
+        restedAt = performance.now();
+      };
+    },
+    commit(finish) {
       try {
-        transact(() => {
-          if (leftMs <= 0 || performance.now() < restedAt + workMs) return;
-          leftMs = rest(pauseMs) ? leftMs - pauseMs : 0;
-          restedAt = performance.now();
-        });
+        finish();
       } finally {
         database.exec("pragma synchronous = full");
       }

@@ -1,7 +1,8 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { tables } from "../../core/store.ts";
 import { pacerOf, requireCopies, resetIndex, restIn, stopWriting, writeAhead } from "./pacing.ts";
-import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
+import { openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
+import { commitTo, loadCommitParts } from "./transaction.ts";
 
 const modules = loadCommitParts();
 const rows = Array.from({ length: 2000 }, (_, at) => ["entity", `k${at}`, "x".repeat(500)]);
@@ -63,7 +64,10 @@ function watched(failure = undefined, failing = "user_version") {
     real,
     checkpoint,
     isSyncing,
-    commit: (changes) => pacer.commit((rest) => commitTo(modules, database, changes, rest)),
+    commit(changes) {
+      const rest = pacer.begin();
+      pacer.commit(() => commitTo(modules, database, changes, rest));
+    },
     [Symbol.dispose]() {
       Reflect.get(globalThis, `reader of ${path}`)?.close();
       if (real.isOpen) pacer.copyAhead(), real.close();

@@ -10,9 +10,10 @@ export interface RowIdParts {
   readonly addRowIds: typeof addRowIds;
   readonly fitTable: typeof fitTable;
   readonly hasRowIds: typeof hasRowIds;
+  readonly misfitLengthOf: typeof misfitLengthOf;
 }
 
-export const rowIdParts: RowIdParts = { addRowIds, fitTable, hasRowIds };
+export const rowIdParts: RowIdParts = { addRowIds, fitTable, hasRowIds, misfitLengthOf };
 
 function hasRowIds(database: Database, table: string): boolean {
   const index = `sqlite_autoindex_${table}_1`;
@@ -32,20 +33,17 @@ function addRowIds(database: Database, table: string): void {
 }
 
 /**
- * Gives a table row ids if any of the rows that it is about to get is long.
+ * The characters of those rows that are too long for a table; 0 if it has row ids.
  *
  * @param rows The key, the checksum and the value of each row, one after another.
- * @param isUrgent Whether a flush waits for this. It then copies only a table that is
- * small, or in proportion to the long rows, and leaves any other to a rewrite.
  */
-function fitTable(
+function misfitLengthOf(
   parts: RowIdParts,
   database: Database,
   table: string,
   rows: readonly unknown[],
-  isUrgent: boolean,
-): void {
-  if (parts.hasRowIds(database, table)) return;
+): number {
+  if (parts.hasRowIds(database, table)) return 0;
   // A row of more than 1,002 bytes overflows, and its header and its checksum take up to 12.
   const room = new Uint8Array(990);
   const encoder = new TextEncoder();
@@ -59,6 +57,24 @@ function fitTable(
       longLength += length;
     }
   }
+  return longLength;
+}
+
+/**
+ * Gives a table row ids if any of the rows that it is about to get is long.
+ *
+ * @param rows As in {@linkcode misfitLengthOf}.
+ * @param isUrgent Whether a flush waits for this. It then copies only a table that is
+ * small, or in proportion to the long rows, and leaves any other to a rewrite.
+ */
+function fitTable(
+  parts: RowIdParts,
+  database: Database,
+  table: string,
+  rows: readonly unknown[],
+  isUrgent: boolean,
+): void {
+  const longLength = parts.misfitLengthOf(parts, database, table, rows);
   if (longLength === 0) return;
   if (isUrgent) {
     const bytesMax = Math.min(16_000_000 + 32 * longLength, 256_000_000);

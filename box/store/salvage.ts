@@ -15,7 +15,8 @@ import { rowIdParts } from "./row_ids.ts";
 import { copySound, judgeRows, settleRest } from "./salvage_table.ts";
 import { type Database, loadModules } from "./database.ts";
 import { listParts } from "./lists/update.ts";
-import { commitTo, loadCommitParts, openToWrite, SqliteReader } from "./sqlite.ts";
+import { openToWrite, SqliteReader } from "./sqlite.ts";
+import { commitTo, loadCommitParts } from "./transaction.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert, unlessThrown } from "../../core/error.ts";
 

@@ -3,7 +3,8 @@ import { OvidError } from "../../core/error.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { batchesIn, isStoreError, tables } from "../../core/store.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
-import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
+import { openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
+import { commitTo, loadCommitParts } from "./transaction.ts";
 
 const modules = loadCommitParts();
 const sumOf = (key, value) => modules.crc32(value, modules.crc32(key));

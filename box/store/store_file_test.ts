@@ -6,7 +6,7 @@ import { blankMeta, metaKey } from "../../core/host/store/meta.ts";
 import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { exists, isLink, namesIn } from "../if_there.ts";
 import { FileStore, StoreFolder, viewStore } from "./folder.ts";
-import { commitTo, loadCommitParts } from "./sqlite.ts";
+import { commitTo, loadCommitParts } from "./transaction.ts";
 import { storeFileOf } from "./store_file.ts";
 
 const name = "store-a-1.sqlite";

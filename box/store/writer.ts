@@ -1,10 +1,14 @@
 // The thread that writes to the stores of a box, so that neither SQLite nor its syncs hold up the agents.
+//
+// A transaction holds its store's write lock while the thread waits for further parts from the box.
+// So the box must not block on that lock: `Store.commit` never runs during a flush of the same store.
 
 import { assert } from "../../core/error.ts";
 import { lengthOfValues, type RowChange, tables } from "../../core/store.ts";
-import { type Database, loadModules } from "./database.ts";
+import { type Database, loadModules, type SqliteModules } from "./database.ts";
 import { listScrubParts } from "./lists/scrub.ts";
-import { commitParts, commitTo, openToWrite, restartLog } from "./sqlite.ts";
+import { inKeyRanges } from "./key_ranges.ts";
+import { openToWrite, restartLog } from "./sqlite.ts";
 import {
   type Pacer,
   pacerOf,
@@ -20,6 +24,7 @@ import { shrinkingBy, shrinkStore } from "./shrink.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "./scrub.ts";
 import { Thread, type ThreadAnswer, type ThreadHandlers } from "./thread.ts";
+import { commitParts, type StoreTransaction } from "./transaction.ts";
 
 /** A request to the writer's thread. A request with only a path closes that store. */
 interface Request {
@@ -29,21 +34,31 @@ interface Request {
   readonly changes?: readonly RowChange[];
   /** How many pages the write-ahead log already has. The checkpoint must copy them too. */
   readonly logPages?: number;
-  readonly pace?: WritePace | undefined;
 }
 
-/**
- * A leading part of the next request's changes, which gets no answer. The array is flat, since that
- * is copied three times as fast as an array for each change.
- */
-interface FirstChanges {
-  readonly part: readonly RowChange[number][];
+/** A message to the thread: a request, or one part of a request's changes. */
+interface Message extends Pick<Request, "path" | "scrub"> {
+  /**
+   * The table's index, the key and the value of each change. The array is flat, since that is copied
+   * three times as fast as an array for each change.
+   */
+  readonly part?: readonly (number | string | null)[];
+  /** Whether further parts follow, before any other message. Only the last part gets an answer. */
+  readonly hasMore?: boolean;
+  /** Set in the first part of a paced transaction. */
+  readonly pace?: WritePace | undefined;
 }
 
 type OnPart = (part: readonly RowChange[]) => void;
 
 /** The changes per message to the thread. Copying 1,024 blocks the box for about a millisecond. */
 export const partSizes = { hurried: 1024, paced: 128 };
+
+/** A part ends with the change at which its values have this many characters. */
+const partLength = 1_000_000;
+
+/** How many parts may wait for the thread. Each is a copy of rows that the box holds anyway. */
+export const waitingPartsMax = 4;
 
 /**
  * A transaction may pause `msPerRow` for each row, and for each `rowLength` characters. It is not
@@ -57,7 +72,7 @@ const threadParts = {
   ...listScrubParts,
   loadModules,
   openToWrite,
-  commitTo,
+  receiverOf,
   pacerOf,
   requireCopies,
   resetIndex,
@@ -74,16 +89,74 @@ const threadParts = {
   tables,
 };
 
-/** The thread's request handlers. Sent as source code, so this must be self-contained. */
-function serve(
-  parts: typeof threadParts,
-): ThreadHandlers<Request | FirstChanges, ScrubCursor | null> {
+/** A transaction whose parts are arriving in the thread. */
+interface Receiver {
+  readonly path: string;
+  /** How many changes have arrived. */
+  readonly count: number;
+  readonly pacer: Pacer | undefined;
+  /** Only the last part throws. After an error, the transaction is rolled back, and ignores its parts. */
+  take(message: Message): void;
+}
+
+/** Sent as source code, so this must be self-contained. */
+function receiverOf(
+  parts: typeof threadParts & SqliteModules,
+  open: () => Database,
+  { path, pace }: Message,
+): Receiver {
+  let pacer: Pacer | undefined;
+  let transaction: StoreTransaction | undefined;
+  let failure: unknown;
+  let count = 0;
+  try {
+    const database = open();
+    pacer = pace && parts.pacerOf(parts, database, path, pace);
+    transaction = parts.beginTransaction(parts, database, pacer?.begin() ?? (() => {}));
+  } catch (error) {
+    failure = error;
+  }
+  const take = ({ part = [], hasMore }: Message): void => {
+    const changes: RowChange[] = [];
+    for (let at = 0; at < part.length; at += 3) {
+      changes.push([parts.tables[Number(part[at])], part[at + 1], part[at + 2]] as RowChange);
+    }
+    count += changes.length;
+    const finish = (): void => {
+      if (transaction === undefined) throw failure;
+      transaction.commit(changes);
+    };
+    if (!hasMore) return pacer === undefined ? finish() : pacer.commit(finish);
+    try {
+      transaction?.add(changes);
+    } catch (error) {
+      [transaction, failure] = [undefined, error];
+    }
+  };
+  return {
+    get count() {
+      return count;
+    },
+    path,
+    pacer,
+    take,
+  };
+}
+
+/**
+ * The thread's request handlers. Its progress is the number of leading parts that it has taken. Sent
+ * as source code, so this must be self-contained.
+ */
+function serve(parts: typeof threadParts): ThreadHandlers<Message, ScrubCursor | null> {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
   const all = { ...modules, ...parts };
   /** The message of a fatal error while a store was shrinking. The next request reports it. */
   let failure: string | undefined;
+  let receiver: Receiver | undefined;
   const shrink = (path: string, isIdle: boolean) => {
+    // Between two parts, a connection is within its transaction.
+    if (receiver?.path === path) return "later";
     const database = open.get(path);
     if (database === undefined || failure !== undefined) return "done";
     let error: unknown;
@@ -96,54 +169,47 @@ function serve(
     return next;
   };
   const shrinkLater = parts.shrinkingBy(shrink);
-  const received: RowChange[] = [];
   const collectedRowsMin = 10_000;
-  let pacer: Pacer | undefined;
+  let partsTaken = 0;
   let reportedAt = 0;
   return {
-    answer(request, report) {
+    answer(message, report) {
       if (failure !== undefined) throw new Error(failure, { cause: "fatal" });
-      if ("part" in request) {
-        const { part } = request;
-        for (let at = 0; at < part.length; at += 3) {
-          // Share one string for the table's name, since the message has a copy for each change.
-          const table = parts.tables.find((each) => each === part[at]);
-          received.push([table, part[at + 1], part[at + 2]] as RowChange);
-        }
-        return;
-      }
-      const { path, scrub, changes, pace } = request;
-      pacer = undefined;
+      const { path, scrub, part, hasMore } = message;
       if (scrub !== undefined) return parts.scrubSlice(all, path, scrub);
-      let database = open.get(path);
-      if (changes === undefined) {
+      if (part === undefined) {
+        const database = open.get(path);
         open.delete(path);
         database?.close();
-      } else {
-        open.set(path, database ??= parts.openToWrite(modules, path, parts.tables));
-        const transact = parts.commitTo.bind(null, all, database, received.concat(changes));
-        // Report progress twice a second, so that a pause is not mistaken for a stalled disk.
-        const restIn = (pace: WritePace, ms: number): boolean => {
-          if (performance.now() > reportedAt + 500) report(reportedAt = performance.now());
-          return parts.restIn(pace, ms);
-        };
-        pacer = pace && parts.pacerOf({ ...all, restIn }, database, path, pace);
-        if (pacer === undefined) transact();
-        else pacer.commit(transact);
+        return null;
       }
-      return null;
+      // Report progress twice a second, so that a pause is not mistaken for a stalled disk.
+      const restIn = (pace: WritePace, ms: number): boolean => {
+        if (performance.now() > reportedAt + 500) {
+          reportedAt = performance.now();
+          report(partsTaken);
+        }
+        return parts.restIn(pace, ms);
+      };
+      const connect = () =>
+        open.getOrInsertComputed(path, () => parts.openToWrite(modules, path, parts.tables));
+      receiver ??= parts.receiverOf({ ...all, restIn }, connect, message);
+      receiver.take(message);
+      return hasMore ? void report(++partsTaken) : null;
     },
-    afterAnswer({ path, changes }: Request, { why }) {
-      const earlier = received.splice(0).length;
+    afterAnswer({ path }, { why }) {
+      if (receiver === undefined) return;
+      const { count, pacer } = receiver;
+      receiver = undefined;
       // An idle thread never collects its garbage, so it would keep the rows until the next flush.
-      if (earlier >= collectedRowsMin) Reflect.get(globalThis, "gc")?.();
+      if (count >= collectedRowsMin) Reflect.get(globalThis, "gc")?.();
       const database = open.get(path);
-      if (database === undefined || changes === undefined) return;
+      if (database === undefined) return;
       pacer?.copyAhead();
       parts.requireCopies(all, database, path, parts.restartLog(database));
       // A transaction that did not fit has left its pages in the log.
       if (why?.endsWith("disk is full")) shrink(path, true);
-      shrinkLater(path, earlier + changes.length, pacer !== undefined);
+      shrinkLater(path, count, pacer !== undefined);
       // Each open connection has its own page cache, so free it if there are many.
       if (open.size > 2 && failure === undefined) database.exec("pragma shrink_memory");
     },
@@ -153,17 +219,19 @@ function serve(
 export interface WriterListener {
   /** Called if no store can be written any more. */
   onFailure: ((error: Error) => void) | undefined;
-  /** Called now and then while a paced transaction advances. */
+  /** Called now and then while a long transaction advances. */
   onProgress: (() => void) | undefined;
 }
 
 export class StoreWriter {
   readonly #listener: WriterListener;
   /** The thread, started only when needed, since most boxes have no store. */
-  #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
-  /** The requests to post to the thread. Each step of a generator posts one message. */
+  #started: Thread<typeof threadParts, Message, ScrubCursor | null> | undefined;
+  /** The requests to post to the thread. Each step of a generator posts at most one message. */
   readonly #outbox: Generator<void, void>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
+  /** How many leading parts of transactions have been posted, and how many the thread has taken. */
+  readonly #parts = { posted: 0, taken: 0 };
   /** How many transactions have been submitted, which is also the latest one's sequence number. */
   #transactions = 0;
   readonly #hurried = new Int32Array(new SharedArrayBuffer(4));
@@ -180,7 +248,11 @@ export class StoreWriter {
   get #thread() {
     this.#started ??= new Thread(serve, threadParts);
     this.#started.onFailure = (error) => this.#listener.onFailure?.(error);
-    this.#started.onProgress = () => this.#listener.onProgress?.();
+    this.#started.onProgress = (partsTaken) => {
+      this.#parts.taken = partsTaken;
+      this.#listener.onProgress?.();
+      this.#resume();
+    };
     return this.#started;
   }
 
@@ -225,8 +297,8 @@ export class StoreWriter {
     // A close or an empty transaction is urgent, so end the pauses of the transactions before it.
     if (scrub === undefined && !changes?.length && logPages === 0) this.hurry();
     const pace = changes && this.#paceOf(changes, logPages);
-    this.#outbox.push(this.#postInParts({ ...request, pace }, onPart));
-    if (this.#timer === undefined) this.#postNext();
+    this.#outbox.push(this.#postInParts(request, pace, onPart));
+    this.#resume();
     const restMs = Math.floor(pace?.restMs ?? 0);
     this.#restMs += restMs;
     assert(this.#restMs <= pacing.msMax, "pending transactions pause at most msMax in total");
@@ -239,23 +311,34 @@ export class StoreWriter {
     });
   }
 
-  *#postInParts(request: Request, onPart?: OnPart): Generator<void, void> {
-    const { changes, pace } = request;
-    if (changes === undefined) return this.#thread.post(request);
+  *#postInParts(request: Request, pace?: WritePace, onPart?: OnPart): Generator<void, void> {
+    if (request.changes === undefined) return this.#thread.post(request);
+    const changes = yield* inKeyRanges(request.changes);
     for (let at = 0;;) {
       const isPaced = pace !== undefined && Atomics.load(this.#hurried, 0) < pace.number;
-      const part = changes.slice(at, at += partSizes[isPaced ? "paced" : "hurried"]);
+      const part = partAt(changes, at, partSizes[isPaced ? "paced" : "hurried"]);
+      const first = at === 0 && { pace };
+      const hasMore = (at += part.length) < changes.length;
       onPart?.(part);
-      if (at >= changes.length) return this.#thread.post({ ...request, changes: part });
-      yield this.#thread.post({ part: part.flat() });
+      this.#thread.post({ path: request.path, part: flattened(part), hasMore, ...first });
+      if (!hasMore) return;
+      this.#parts.posted++;
+      yield;
     }
   }
 
-  #postNext(): void {
+  /** Runs the next step of the outbox, unless that waits for its timer or for the thread. */
+  #resume(): void {
     const [posting] = this.#outbox;
-    assert(posting !== undefined, "the writer's timer runs only while messages wait");
+    const { posted, taken } = this.#parts;
+    if (posting === undefined || this.#timer !== undefined) return;
+    if (posted - taken >= waitingPartsMax) return;
     if (posting.next().done) this.#outbox.shift();
-    this.#timer = this.#outbox.length === 0 ? undefined : setTimeout(() => this.#postNext());
+    if (this.#outbox.length === 0) return;
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      this.#resume();
+    });
   }
 
   /** Ends the thread. Close its stores first. */
@@ -263,4 +346,18 @@ export class StoreWriter {
     clearTimeout(this.#timer);
     this.#started?.end();
   }
+}
+
+/** Up to `size` changes from `at` on, and fewer if they are long. */
+function partAt(changes: readonly RowChange[], at: number, size: number): readonly RowChange[] {
+  const part = changes.slice(at, at + size);
+  let length = 0;
+  const last = part.findIndex((change) => (length += change[2]?.length ?? 0) >= partLength);
+  return last < 0 ? part : part.slice(0, last + 1);
+}
+
+function flattened(changes: readonly RowChange[]): (number | string | null)[] {
+  const flat = [];
+  for (const [table, key, value] of changes) flat.push(tables.indexOf(table), key, value);
+  return flat;
 }

@@ -7,7 +7,8 @@ import { eventually } from "../../../tests/eventually.ts";
 import { realFiles } from "../../journal/files.ts";
 import { secureStoreLog } from "../../journal/store_logs.ts";
 import { StoreFolder } from "../folder.ts";
-import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "../sqlite.ts";
+import { openToWrite, restartLog, SqliteReader } from "../sqlite.ts";
+import { commitTo, loadCommitParts } from "../transaction.ts";
 
 const modules = loadCommitParts();
 const rows = Array.from({ length: 500 }, (_, at) => ["entity", `k${at}`, "x".repeat(500)]);
