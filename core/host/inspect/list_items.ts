@@ -4,13 +4,7 @@
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { readJson } from "../../data/json.ts";
-import {
-  isWithinBytes,
-  lengths,
-  roughLength,
-  validateValueBytes,
-  wrapperBytesMax,
-} from "../../data/lengths.ts";
+import { isWithinBytes, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import type { EntitySummary, Inspections, Results } from "../../messages/inspection.ts";
 import { type Found, pageOf, placeLength } from "./pages.ts";
 
@@ -25,14 +19,15 @@ export type ListedAgent = Pick<AgentDefinition, "sortable" | "search">;
 /** The bytes reserved in a message for sort positions, the cursor and tags. */
 const marginBytes = 32_768;
 
-/** An entity as it travels in a page. If no message can hold it, a failure takes its place. */
-export function listItemOf(
+export const listItemOf = (entity: EntitySummary, wantsText: boolean): ListItem =>
+  wantsText && entity.error === undefined ? JSON.stringify(entity) : entity;
+
+/** The long `item` of an entity, in a form that a message can hold. That may be a failure. */
+export function withinLimits(
+  item: ListItem,
   entity: EntitySummary,
   question: ListQuestion,
-  wantsText: boolean,
 ): ListItem {
-  const item = wantsText && entity.error === undefined ? JSON.stringify(entity) : entity;
-  if (roughLength(item) <= lengths.answer) return item;
   const shortened = withinMessage(withinPage(entity), question);
   // A text is escaped once more in a message, which can double its length.
   return shortened === entity && fitsMessage(item, question) ? item : shortened;

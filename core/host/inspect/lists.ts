@@ -11,7 +11,7 @@ import { askerOf } from "./ask.ts";
 import { fieldsIn, filterOf, orderOf, requirePlace } from "./conditions.ts";
 import { heldNameOf } from "./held_work.ts";
 import { IndexReader } from "./index_reader.ts";
-import { type ListItem, listItemOf, type ListQuestion } from "./list_items.ts";
+import { type ListItem, listItemOf, type ListQuestion, withinLimits } from "./list_items.ts";
 import { type IndexQuery, scanOf } from "./matches.ts";
 import {
   type Found,
@@ -52,20 +52,16 @@ export function listEntities(
   if (needsIndex) index.require(question, filter, order);
   const summaryOf = summarizerOf(step, question, query, fields);
   const shown: string[] = [];
-  let hasFailed = false;
+  let summary: EntitySummary;
   const complete = (rowKey: string): ListItem => {
-    const summary = summaryOf(rowKey);
-    const item = listItemOf(summary, question, wantsTexts);
+    summary = summaryOf(rowKey);
     if (!question.onlyKeys) shown.push(summary.key);
-    hasFailed ||= typeof item !== "string" && item.error !== undefined;
-    return item;
+    return listItemOf(summary, wantsTexts);
   };
-  const own = (showsWork && question.failing === true ? findFailing : findEntities)(
-    query,
-    question,
-    step,
-  );
-  const merged = mergeFound(earlier, own, { limit: question.limit, complete });
+  const shorten = (item: ListItem) => withinLimits(item, summary, question);
+  const find = showsWork && question.failing === true ? findFailing : findEntities;
+  const options = { limit: question.limit, complete, shorten };
+  const merged = mergeFound(earlier, find(query, question, step), options);
   // Check again: reading an entity may have revealed that a field's index must be rebuilt.
   if (needsIndex) index.require(question, filter, order);
   const problems = [
@@ -77,6 +73,9 @@ export function listEntities(
   const found = { ...merged.found, problems: sharedProblems({ problems }, earlier) };
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
   if (unplaced.length > 0) return { found: { ...found, unplaced } };
+  const hasFailed = found.items.some(([, item]) =>
+    typeof item !== "string" && item.error !== undefined
+  );
   if (showsWork || hasFailed || problems.length > 0) return { found };
   return { found, reads: { filter, fields, shown, isOutOfBudget: merged.isOutOfBudget } };
 }

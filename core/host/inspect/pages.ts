@@ -144,6 +144,8 @@ export interface MergeOptions<Own, Item> {
   readonly lengthMax?: number;
   /** Builds a full item. It may run a query, so it is called only if the item will probably fit. */
   complete(item: Own): Item;
+  /** Replaces the item that `complete` has just built, if it may be too large for a message. */
+  shorten?(item: Item): Item;
 }
 
 export interface Merged<Item> {
@@ -165,8 +167,9 @@ const spareFactor = 1.25;
 export function mergeFound<Own, Item>(
   earlier: Found<Item> = { items: [] },
   own: ItemStream<Own>,
-  { limit = pageLimits.usual, lengthMax = lengths.part, complete }: MergeOptions<Own, Item>,
+  options: MergeOptions<Own, Item>,
 ): Merged<Item> {
+  const { limit = pageLimits.usual, lengthMax = lengths.part, complete, shorten } = options;
   const items: Placed<Item>[] = [];
   let next = own.next(limit);
   const hasOwn = !next.done;
@@ -184,9 +187,13 @@ export function mergeFound<Own, Item>(
       return merged({ items, rest });
     }
     if (items.length === limit || room < 1) return merged(cutAfter(items));
-    const item = mine ? complete(mine[1]) : entry[1] as Item;
+    let item = mine ? complete(mine[1]) : entry[1] as Item;
+    let itemLength = roughLength(item);
+    if (mine && shorten && itemLength > lengths.answer) {
+      itemLength = roughLength(item = shorten(item));
+    }
     // The place counts twice, since JSON escaping may double its length.
-    length += roughLength(item) + 2 * entry[0].length + 6;
+    length += itemLength + 2 * entry[0].length + 6;
     if (length > lengthMax && items.length > 0) return merged(cutAfter(items));
     items.push([entry[0], item]);
     room = items.length * (lengthMax - length) / length;
