@@ -1,5 +1,6 @@
 // The parameters and the bodies of lists, counts and sums, for the OpenAPI document.
 
+import { sortableFieldsOf } from "../../core/contract/sortable.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { indexLimits, indexNamesOf } from "../../core/contract/index_fields.ts";
 import { pageLimits } from "../../core/messages/inspection.ts";
@@ -95,7 +96,7 @@ export function describeListOperations(
   definition: AgentDefinition,
   asks: readonly AskSchemas[],
 ): Record<ListOperation, ListDescription & { readonly body: Fields }> {
-  const { sortable = [] } = definition;
+  const sortable = sortableFieldsOf(definition);
   const { inBody, inQuery } = optionSchemasOf(sortable, asks);
   const lacks: Fields = {
     search: definition.search === undefined,
@@ -179,7 +180,7 @@ function optionSchemasOf(
 }
 
 function whereSchemaOf(definition: AgentDefinition): Fields {
-  const { sortable = [] } = definition;
+  const sortable = sortableFieldsOf(definition);
   const bound = { type: ["string", "number"] };
   const any = { ...arrayOf(scalar), maxItems: queryLimits.in };
   const ofValues = {

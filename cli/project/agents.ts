@@ -1,5 +1,6 @@
 // `ovid agents`: lists the agent types, or describes one of them in full, from their definitions.
 
+import { sortedNamesOf } from "../../core/contract/sortable.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { type ActivityDeclaration, activityDefaults } from "../../core/contract/activity.ts";
 import { inColumns } from "../../core/text/wording.ts";
@@ -102,7 +103,7 @@ function describe({ name, definition, file }: KnownAgent): string {
     ? "(no fields, or they depend on the state)"
     : "(its fields depend on the state)";
   section("Index", indexed?.length === 0 ? [unnamed] : indexed ?? []);
-  section("Sortable", definition.sortable ?? []);
+  section("Sortable", sortedNamesOf(definition));
   section("Search", hasSearch ? ["a list can find its entities by words"] : []);
   section("Unique", definition.unique ?? []);
   section(

@@ -1,10 +1,11 @@
 // The index of an agent with `keyedBy`: a few fields of each entity, by which a list finds it.
 
+import { compositesOf, nameOfComposite, type SortableEntry, sortableFieldsOf } from "./sortable.ts";
 import { ownValue } from "../data/record.ts";
 import { callPure } from "../pure_code.ts";
 import { isWorkflow } from "./is_workflow.ts";
 import { pureCall, withinLimit } from "./time_limit.ts";
-import { isPlainObject } from "../data/data.ts";
+import { type Fields, isPlainObject } from "../data/data.ts";
 
 /** A value that an entity can be found by. */
 export type IndexValue = string | number | boolean | null;
@@ -20,6 +21,7 @@ export type IndexedFields = {
 /** The limits of one entity in the index. */
 export const indexLimits = {
   fields: 16,
+  /** The entries of `sortable`, and the fields of a composite one. */
   sortable: 4,
   /** The characters of a name or a value. */
   length: 1024,
@@ -34,7 +36,7 @@ export const indexLimits = {
 interface IndexedAgent {
   readonly type?: string;
   readonly requests?: object | undefined;
-  readonly sortable?: readonly string[] | undefined;
+  readonly sortable?: readonly SortableEntry[] | undefined;
   readonly derived?: {
     readonly entity?: { durable(attrs: unknown): unknown } | undefined;
     readonly inputIndexSource?: string;
@@ -82,10 +84,20 @@ function validateFields(agent: IndexedAgent, fields: unknown, key = ""): string 
     const problem = validateIndexValue(field, Array.isArray(value) ? null : value ?? null);
     if (problem !== undefined) return problem;
     if (!Array.isArray(value)) continue;
-    if (agent.sortable?.includes(field)) return `${field} is an array, which cannot be sortable`;
     (arrays ??= []).push([field, value]);
   }
-  return arrays && validateArrays(arrays, key);
+  return arrays && (validateSortable(agent, fields) ?? validateArrays(arrays, key));
+}
+
+/** A composite has a value for each combination of elements, so it may have only one array. */
+function validateSortable(agent: IndexedAgent, fields: Fields): string | undefined {
+  if (agent.sortable === undefined) return undefined;
+  const isArray = (field: string) => Array.isArray(fields[field]);
+  const sorted = sortableFieldsOf(agent).find(isArray);
+  if (sorted !== undefined) return `${sorted} is an array, which cannot be sortable`;
+  const composite = compositesOf(agent).find((each) => each.filter(isArray).length > 1);
+  return composite && `${composite.filter(isArray).join(" and ")} are arrays, ` +
+      `expected at most one in the entry ${nameOfComposite(composite)} of sortable`;
 }
 
 function validateArrays(arrays: readonly [string, unknown[]][], key: string): string | undefined {

@@ -40,6 +40,12 @@ export function makeSortKeyOf(): (value: Sortable) => string {
 
 export const sortKeyOf: (value: Sortable) => string = makeSortKeyOf();
 
+/**
+ * The start of the sort key of several values, given the joined sort keys of all but the last, which follows as it is. In place
+ * of its space each ends in "!!", which sorts before any character or escape. Self-contained.
+ */
+export const compositePrefixOf = (sortKeys: string): string => sortKeys.replaceAll(" ", "!!");
+
 /** The sort key of a field that an entity lacks. */
 export const missingSortKey: string = sortKeyOf(undefined);
 

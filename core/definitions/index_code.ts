@@ -3,6 +3,7 @@
 // (box/plugins/reach/). What that cannot see is found when the entities are compared with the index
 // (../host/store/index_sweep.ts).
 
+import { sortedNamesOf } from "../contract/sortable.ts";
 import type { AgentDefinition, FieldCode, IndexSource } from "../contract/definition.ts";
 import { isOwnIndex } from "../contract/index_fields.ts";
 import { digestOf } from "../data/digest.ts";
@@ -38,15 +39,15 @@ export function indexChangeOf(
   definition: AgentDefinition,
   isSameText: boolean,
 ): IndexChange {
-  const { version, sortable = [], derived: { indexSource, updates, upgradeSteps } = {} } =
-    definition;
+  const { version, derived: { indexSource, updates, upgradeSteps } = {} } = definition;
+  const sortable = sortedNamesOf(definition);
   const defaults = new Map(
     Array.from(updates?.defaults() ?? [], ([name, all]) => [name, digestOf(all)]),
   );
   const redefaulted = [...defaults.keys(), ...before?.defaults?.keys() ?? []]
     .filter((name) => (before?.defaults ?? defaults).get(name) !== defaults.get(name));
   const isSame = isSameText && redefaulted.length === 0;
-  const own = { version, sortable: [...sortable], defaults };
+  const own = { version, sortable, defaults };
   if (indexSource === undefined) {
     // The fields that every workflow has do not change with its version.
     const isKept = isSame ||

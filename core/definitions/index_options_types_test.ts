@@ -12,6 +12,12 @@ const define = (options: object) => defineAgent({ ...parts, ...options });
 
 Deno.test("sortable and unique must name fields of the index", () => {
   defineAgent({ ...parts, sortable: ["at"], unique: ["tags"], index: (post) => post });
+  const within = defineAgent({ ...parts, index: (post) => post, sortable: [["tags", "at"]] });
+  within["~lists"]?.sortable satisfies "at" | undefined;
+  // @ts-expect-error: The last field is the order.
+  defineAgent({ ...parts, index: (post) => post, sortable: [["at", "tags"]] });
+  // @ts-expect-error: There is no such field.
+  defineAgent({ ...parts, index: (post) => post, sortable: [["tag", "at"]] });
   // @ts-expect-error: An array has no order.
   defineAgent({ ...parts, index: (post) => post, sortable: ["tags"] });
   // @ts-expect-error: There is no such field.
@@ -26,6 +32,10 @@ Deno.test("defineAgent() says what is wrong with sortable and unique", () => {
     "sortable needs index and keyedBy": { sortable: ["time"] },
     "unique is not an array of field names": { index, unique: "time" },
     "sortable has 5 fields, expected at most 4": { index, sortable: [..."abcde"] },
+    'the entry ["time"] of sortable must have 2 to 4 fields': { index, sortable: [["time"]] },
+    'of sortable names "time" twice': { index, sortable: [["time", "time"]] },
+    '"day", which index does not return': { index, sortable: [["day", "time"]] },
+    "unique is not an array of field names, such": { index, unique: [["day", "time"]] },
     'unique names "time" twice': { index, unique: ["time", "time"] },
     '"at", which index does not return, expected one of time': { index, sortable: ["at"] },
     '"at", which index does not return, expected one of day': {

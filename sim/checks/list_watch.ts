@@ -2,6 +2,7 @@
 // after them. It draws its filters from the values that the entities have. list_checks.ts judges
 // the answers.
 
+import { sortableFieldsOf } from "../../core/contract/sortable.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -68,7 +69,7 @@ function drawSearch(random: Random, samples: readonly IndexSample[]): string | u
 /** Draws a query: a filter by some fields of one entity, and often words, orders or `fields`. */
 function drawQuery(random: Random, samples: readonly IndexSample[]): OpenListQuery["query"] {
   const all = fieldsIn(samples);
-  const { sortable = [] } = samples[0]?.runner.definition ?? {};
+  const sortable = sortableFieldsOf(samples[0]?.runner.definition ?? {});
   const own = pick(random, all) ?? {};
   const names = Object.keys(own).filter((field) => own[field] !== undefined);
   const where: Record<string, IndexValue | Operators> = {};

@@ -3,8 +3,9 @@
 //
 // These functions are sent to threads as source code, so they call each other only through `parts`.
 
+import { nameOfComposite, sortableFieldsOf } from "../../../core/contract/sortable.ts";
 import { makeReadJson, stringEnd } from "../../../core/data/json.ts";
-import { makeSortKeyOf } from "../../../core/data/sort_key.ts";
+import { compositePrefixOf, makeSortKeyOf } from "../../../core/data/sort_key.ts";
 import { sortKeysOf, summandOf } from "../../../core/host/index/index_entry.ts";
 import {
   fieldsPrefix,
@@ -32,6 +33,7 @@ import {
 
 /** All that these functions need besides the modules. */
 export const listParts = {
+  compositePrefixOf,
   createListTables,
   fieldsPrefix,
   fieldsRowOf,
@@ -41,10 +43,12 @@ export const listParts = {
   makeReadJson,
   makeSortKeyOf,
   metaKey,
+  nameOfComposite,
   queryOf,
   readBatch,
   runInBatches,
   selectField,
+  sortableFieldsOf,
   sortKeysOf,
   stringEnd,
   summandOf,
@@ -72,7 +76,8 @@ type Texts = ReadonlyMap<string, string | null>;
 /** The change of one tally. */
 type TallyChange = readonly [field: number, value: string, count: number, checksum: number];
 
-type ReadEntity = Pick<FieldsRow, "fields" | "sortable"> & {
+type ReadEntity = Pick<FieldsRow, "fields"> & {
+  readonly sortable: readonly string[];
   readonly sortKeys: ReadonlyMap<string, readonly string[]>;
 };
 
@@ -102,7 +107,7 @@ function setsIndexedFormat(
   [table, key, value]: RowChange,
 ): boolean {
   return table === "meta" && key === parts.metaKey && value !== null && value.startsWith("{") &&
-    JSON.parse(value).format === parts.indexedStoreVersion;
+    JSON.parse(value).format >= parts.indexedStoreVersion;
 }
 
 /**
@@ -171,11 +176,11 @@ function buildListTables(
 /** Returns a function that reads a `fields` row. */
 function entityReaderOf(parts: ListParts): (text: string) => ReadEntity {
   const readJson = parts.makeReadJson(parts.stringEnd);
-  const sortKeyOf = parts.makeSortKeyOf();
+  const sortKeyParts = { ...parts, sortKeyOf: parts.makeSortKeyOf() };
   return (text) => {
     const row = parts.fieldsRowOf(readJson(text));
-    const { fields, sortable } = row;
-    return { fields, sortable, sortKeys: parts.sortKeysOf(row, sortKeyOf) };
+    const sortable = row.sortable.length === 0 ? [] : parts.sortableFieldsOf(row);
+    return { fields: row.fields, sortable, sortKeys: parts.sortKeysOf(row, sortKeyParts) };
   };
 }
 

@@ -1,8 +1,9 @@
 // An entity as a store's index has it. SQLite's tables and the index in memory are both made from
 // this, so the functions that a thread needs are self-contained.
 
-import type { IndexedFields, IndexValue } from "../../contract/index_fields.ts";
-import { missingSortKey, sortKeyOf } from "../../data/sort_key.ts";
+import { nameOfComposite } from "../../contract/sortable.ts";
+import type { IndexedFields } from "../../contract/index_fields.ts";
+import { compositePrefixOf, missingSortKey, sortKeyOf } from "../../data/sort_key.ts";
 import {
   type IndexedValues,
   type IndexFilter,
@@ -19,17 +20,21 @@ export interface IndexEntry {
   readonly words: string;
 }
 
+/** What {@linkcode sortKeysOf} needs. A thread gets these as source code. */
+const sortKeyParts = { sortKeyOf, compositePrefixOf, nameOfComposite };
+
 export function indexEntryOf(row: FieldsRow, words = ""): IndexEntry {
-  return { row, sortKeys: sortKeysOf(row, sortKeyOf), words };
+  return { row, sortKeys: sortKeysOf(row, sortKeyParts), words };
 }
 
 /**
  * The distinct sort keys of each field that has a value. A sortable field has exactly one, even if
- * it is missing, so that its order has all entities. Self-contained.
+ * it is missing, so that its order has all entities. A composite has one for each combination of the
+ * values of its fields. Self-contained.
  */
 export function sortKeysOf(
   { fields, sortable }: FieldsRow,
-  sortKeyOf: (value: IndexValue | undefined) => string,
+  { sortKeyOf, compositePrefixOf, nameOfComposite }: typeof sortKeyParts,
 ): Map<string, string[]> {
   const sortKeys = new Map<string, string[]>();
   for (const field in fields) {
@@ -38,9 +43,17 @@ export function sortKeysOf(
       if (value !== undefined) sortKeys.set(field, [sortKeyOf(value)]);
     } else if (value.length > 0) sortKeys.set(field, [...new Set(value.map(sortKeyOf))]);
   }
-  for (const field of sortable) {
+  for (const entry of sortable) {
+    const field = typeof entry === "string" ? entry : entry.at(-1) ?? "";
     const own = sortKeys.get(field);
     if (own?.length !== 1) sortKeys.set(field, [own?.[0] ?? sortKeyOf(undefined)]);
+  }
+  for (const entry of sortable) {
+    if (typeof entry === "string") continue;
+    const combinations = entry.map((field) => sortKeys.get(field) ?? []).reduce((starts, own) =>
+      starts.flatMap((start) => own.map((sortKey) => compositePrefixOf(start) + sortKey))
+    );
+    if (combinations.length > 0) sortKeys.set(nameOfComposite(entry), combinations);
   }
   return sortKeys;
 }

@@ -13,6 +13,7 @@
 //
 // An entity's `fields` row determines which other rows it has, except `skipped`.
 
+import type { SortableEntry } from "../../contract/sortable.ts";
 import type { IndexedFields } from "../../contract/index_fields.ts";
 import { readJson } from "../../data/json.ts";
 import { rowKeyOf } from "../../store.ts";
@@ -38,7 +39,7 @@ export interface Unindexed {
 
 /** What a `fields` row says. Its array has these elements, without the empty ones at its end. */
 export interface FieldsRow {
-  readonly sortable: readonly string[];
+  readonly sortable: readonly SortableEntry[];
   readonly fields: IndexedFields;
   readonly unindexed?: Unindexed | undefined;
   readonly hasProjection?: boolean | undefined;

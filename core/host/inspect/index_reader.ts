@@ -1,6 +1,12 @@
 // Reads the index within one step: the store's, and that of the recent entities, for which the
 // store's may be out of date.
 
+import {
+  type Composite,
+  compositesOf,
+  nameOfComposite,
+  sortableFieldsOf,
+} from "../../contract/sortable.ts";
 import { type IndexedFields, indexFieldsOf, indexSourceOf } from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
 import { missingSortKey } from "../../data/sort_key.ts";
@@ -27,6 +33,7 @@ import { scannedAtOnce } from "../store/rules.ts";
 import { type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
 import { isUnknownIn } from "../index/unindexed.ts";
 import { type KeySource, mergeKeys } from "../rows/rows.ts";
+import { missingComposite } from "./composites.ts";
 import { InspectionRefusal } from "./refusal.ts";
 
 /** The most entities that are checked to tell whether only recent ones have had a value. */
@@ -93,6 +100,19 @@ export class IndexReader {
   /** See `EntityIndex.hasOldWords`. */
   get hasOldWords(): boolean {
     return this.#base.index.hasOldWords;
+  }
+
+  /** The composite entries of `sortable` that the index has for all entities. */
+  get composites(): Composite[] {
+    return compositesOf(this.#step.instance.definition)
+      .filter((composite) => this.#base.index.isReady(nameOfComposite(composite), true));
+  }
+
+  /** Logs the entry of `sortable` that a list lacks, if there is one, since it has passed many entities in vain. */
+  noteSlowList({ conditions }: IndexFilter, [first]: SortOrder, passed: number): void {
+    const declared = compositesOf(this.#step.instance.definition);
+    const missing = first && missingComposite(first.field, conditions, declared);
+    if (missing !== undefined) this.#step.note("list.slow", { passed, sortable: missing });
   }
 
   /** The recent entities, as they are now. */
@@ -290,7 +310,7 @@ export class IndexReader {
   }
 
   #requireSortable(option: string, field: string): void {
-    const { sortable = [] } = this.#step.instance.definition;
+    const sortable = sortableFieldsOf(this.#step.instance.definition);
     if (sortable.includes(field)) return this.requireReady(field, true);
     const others = sortable.length === 0 ? "" : `, or use one of ${sortable.join(", ")}`;
     const advice = `add it to the agent's sortable${others}`;

@@ -3,6 +3,7 @@
 // link encodes: those that have failed or are very large, and all for a receiver that takes no texts.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
+import { sortableFieldsOf } from "../../contract/sortable.ts";
 import { readJson } from "../../data/json.ts";
 import { isWithinBytes, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import type { EntitySummary, Inspections, Results } from "../../messages/inspection.ts";
@@ -41,7 +42,7 @@ export function withinLimits(
 export function listResultOf(
   found: Found<ListItem>,
   question: ListQuestion,
-  { sortable = [], search }: ListedAgent,
+  agent: ListedAgent,
 ): Results["ovid.entities"] {
   const { items, ...cursor } = pageOf(found, question.orderBy);
   const { unplaced = [] } = found;
@@ -56,7 +57,7 @@ export function listResultOf(
     ...lost.length > 0 && { lost },
   };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
-  return { ...page, sortable: [...sortable], ...search && { hasSearch: true } };
+  return { ...page, sortable: sortableFieldsOf(agent), ...agent.search && { hasSearch: true } };
 }
 
 const entityOf = (item: ListItem): EntitySummary =>

@@ -496,3 +496,22 @@ Deno.test("keys sort as the manual says, before and after a flush", () => {
     if (options.orderBy) agent.checkpoint();
   }
 });
+
+Deno.test("a list logs that it lacks a composite, and is served while that is built", () => {
+  const index = ({ notes: [channel, seq] }) => ({ channel, seq: Number(seq) });
+  const agentWith = (sortable) => withIndexSource(accountOf({ index, sortable }));
+  const agent = new Accounts(agentWith(["seq"]), { builtAtOnce: 64 });
+  for (let seq = 0; seq < 5000; seq++) {
+    agent.act(`${1e5 + seq}`, `note:${seq < 2000 ? "quiet" : "busy"}`, `note:${seq}`);
+  }
+  agent.checkpoint();
+  const advised = () => {
+    agent.notes.length = 0;
+    const query = { where: { channel: "quiet" }, orderBy: { seq: "desc" }, limit: 2 };
+    assertEquals(keysOf(agent.inspect("list", query).items), ["101999", "101998"]);
+    return agent.notes.filter((event) => event === "list.slow").length;
+  };
+  assertEquals(advised(), 1);
+  agent.restart(agentWith([["channel", "seq"]]));
+  assertEquals([advised(), agent.data.index.isBuilding], [0, true]);
+});

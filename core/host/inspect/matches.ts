@@ -14,7 +14,7 @@ import type { IndexReader } from "./index_reader.ts";
 import { oldSourcesOf } from "./legacy/format7_rows.ts";
 import { headOfPlace, type Scan } from "./pages.ts";
 import { type Seek, seekIn, unionOf } from "./seeks.ts";
-import { stretchOf } from "./stretches.ts";
+import { type Stretch, stretchOf } from "./stretches.ts";
 
 /** A query on the index. */
 export interface IndexQuery extends IndexFilter {
@@ -88,18 +88,25 @@ interface Cursor {
 /** The most places of a first read and of a later one, and roughly the characters of a later one. */
 const readMax = { first: 256, later: 2048, length: 4_000_000 };
 
+/** A scan is slow once it has passed so many entities, and so many for each that is wanted. */
+const slowMin = { passed: 1000, factor: 10 };
+
 class Matches {
   /** The place at which {@linkcode seek} has given up, since its budget was spent. */
   stoppedAt: string | undefined;
   readonly #query: IndexQuery;
   readonly #cursors: Cursor[];
   #expected = Infinity;
+  /** How many entities its stretches have passed, and at how many the scan counts as slow. */
+  #passed = 0;
+  #slowAt: number;
 
   constructor(query: IndexQuery, limit: number, budget: number) {
     const { index, index: { present } } = query;
     const sizes = { size: 4 * limit, limit: Math.min(limit, readMax.first), likelySize: Infinity };
     const start = { ...sizes, rest: "", budget, staleCount: 0 };
     this.#query = query;
+    this.#slowAt = Math.max(slowMin.passed, slowMin.factor * limit);
     this.#cursors = [{
       ...start,
       places: [],
@@ -144,12 +151,13 @@ class Matches {
     // A short read costs nearly as much as one of `readMax.first` places.
     const limit = Math.min(cursor.limit, Math.max(readMax.first, this.#expected + 4 * staleCount));
     const size = Math.min(cursor.size, Math.ceil(index.scannedMax / 4));
-    const { places, rest } = cursor.read((stored) => {
+    const request = { conditions, terms, order, from, size, limit, likelySize };
+    const { places, rest, wholeCount } = cursor.read((stored) => {
       const value = valueScanOf(this.#query, from);
-      const { scan, rest } = value === undefined
-        ? stretchOf(stored, { conditions, terms, order, from, size, limit, likelySize })
+      const stretch: Stretch = value === undefined
+        ? stretchOf(stored, { ...request, composites: index.composites })
         : { scan: value, rest: undefined };
-      return { places: stored.places(scan, limit), rest };
+      return { ...stretch, places: stored.places(stretch.scan, limit) };
     });
     const last = places[limit - 1];
     cursor.rest = last === undefined ? rest : keyAfter(last);
@@ -157,6 +165,7 @@ class Matches {
       .reverse();
     cursor.staleCount += places.length - cursor.places.length;
     cursor.size = 4 * size;
+    this.#notePassed(wholeCount ?? (last === undefined && rest !== undefined ? size : 0));
     // A stretch whose read was cut short has had many matches, which the caller counts itself.
     if (last === undefined) {
       cursor.budget -= size;
@@ -168,6 +177,13 @@ class Matches {
       readMax.later,
       Math.ceil(readMax.length / (last.length + 1)),
     );
+  }
+
+  #notePassed(count: number): void {
+    if ((this.#passed += count) < this.#slowAt) return;
+    const { index, order } = this.#query;
+    index.noteSlowList(this.#query, order, this.#passed);
+    this.#slowAt = Infinity;
   }
 }
 

@@ -1,4 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
+import { compositesOf } from "../../contract/sortable.ts";
 import { indexEntryOf } from "../index/index_entry.ts";
 import { MemoryIndex } from "../index/memory_index.ts";
 import { filterOf, orderOf } from "./conditions.ts";
@@ -9,12 +10,15 @@ const count = 10_000;
 const orders = Array.from({ length: count }, (_, number) => ({
   key: `${count + number}`,
   fields: { customer: number % 400, at: Math.floor(number * 7919 % count / 3) },
-}));
+})).map(({ key, fields }) => {
+  const era = fields.at < 1500 ? "early" : "late";
+  return { key, fields: { ...fields, era, tags: ["any", era], isEven: fields.customer % 2 === 0 } };
+});
 
 /** The keys of a page, and how many candidates the store's scans had. */
-function listOrders(where, orderBy, limit) {
+function listOrders(where, orderBy, limit, sortable = ["at"]) {
   const stored = new MemoryIndex();
-  for (const { key, fields } of orders) stored.set(key, indexEntryOf({ sortable: ["at"], fields }));
+  for (const { key, fields } of orders) stored.set(key, indexEntryOf({ sortable, fields }));
   let candidates = 0;
   const places = stored.places.bind(stored);
   stored.places = (scan, limit) => {
@@ -28,6 +32,8 @@ function listOrders(where, orderBy, limit) {
     reads: 0,
     readStored: (read) => read(stored),
     isRecent: () => false,
+    composites: compositesOf({ sortable }),
+    noteSlowList() {},
   };
   const query = { ...filterOf({ where }), index, order: orderOf(orderBy) };
   const { items } = findItems(scanOf(query, limit), { from: "", limit });
@@ -56,4 +62,19 @@ Deno.test("a page keeps following its order while that finds matches quickly", (
 Deno.test("a page reads all entities of a condition that has few", () => {
   const { keys, candidates } = listOrders({ at: { gte: 0 }, customer: 7 }, { at: "desc" }, 20);
   assertEquals([keys, candidates], [newest(({ customer }) => customer === 7, 20), 25]);
+});
+
+Deno.test("a page within a composite reads about twice its limit, wherever its entities are in the order", () => {
+  const sortable = [["era", "at"], ["tags", "isEven", "at"]];
+  const pages = [
+    [{ era: "early" }, ({ at }) => at < 1500],
+    [{ era: "early", at: { lt: 700 } }, ({ at }) => at < 700],
+    [{ tags: "early", isEven: true }, ({ at, isEven }) => at < 1500 && isEven],
+  ];
+  for (const [where, matches] of pages) {
+    const { keys, candidates } = listOrders(where, { at: "desc" }, 20, sortable);
+    assertEquals(keys, newest(matches, 20));
+    assert(candidates <= 42, `${candidates} candidates`);
+    assert(listOrders(where, { at: "desc" }, 20).candidates > (where.at ? 20 : 1000));
+  }
 });

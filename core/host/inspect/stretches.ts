@@ -3,10 +3,12 @@
 //
 //   - If one condition has few entities, or the search has, one stretch reads them all.
 //   - Otherwise many entities probably match, and the stretches follow the order of the list. If
-//     many entities have the same value there, the next field of the order cuts them further.
+//     many entities have the same value there, the next field of the order cuts them further. With a
+//     composite entry (composites.ts), they follow it only within the values that the list filters by.
 //
 // How few is few enough depends on what the second way is expected to cost.
 
+import type { Composite } from "../../contract/sortable.ts";
 import { inverted } from "../../data/sort_key.ts";
 import { keyAfter } from "../../store.ts";
 import {
@@ -24,9 +26,12 @@ import {
   splitPlace,
   type StoreIndex,
 } from "../../store_index.ts";
+import { intervalIn, sortedRangeOf } from "./composites.ts";
 
 export interface StretchRequest extends IndexFilter {
   readonly order: SortOrder;
+  /** The composite entries that the index has; default: none. */
+  readonly composites?: readonly Composite[];
   /** The place at which the stretch begins. */
   readonly from: string;
   /** How many entities it may look up one by one. */
@@ -43,11 +48,18 @@ export interface Stretch {
   readonly scan: IndexScan;
   /** The place at which the next stretch begins; undefined after the last one. */
   readonly rest: string | undefined;
+  /** If it reads all entities of a condition or a search: about how many they are. */
+  readonly wholeCount?: number;
 }
 
 /** A set of candidates that includes all matches, and the filter that is left to apply to them. */
 interface Source extends IndexFilter {
   readonly candidates: Candidates;
+}
+
+interface CountedSource {
+  readonly source: Source;
+  readonly count: number;
 }
 
 /** What a count spends on an entity, as a share of looking it up. */
@@ -67,10 +79,12 @@ function stretchWithin(index: StoreIndex, request: StretchRequest, head: string)
   const start = splitPlace(order, from.startsWith(head) ? from : head);
   const sources = sourcesOf(request, depth === order.length ? start.rowKey : "");
   const whole = cheapestOf(index, request, sources, wholeMaxOf(request));
-  if (whole !== undefined) return { scan: { ...whole, order, from }, rest: undefined };
+  if (whole !== undefined) {
+    return { scan: { ...whole.source, order, from }, rest: undefined, wholeCount: whole.count };
+  }
   if (depth < order.length) return stretchOfValues(index, request, head, start.sortKeys[depth]);
   const ranges = sources.filter(({ candidates }) => candidates.kind === "keys");
-  const source = cheapestOf(index, request, ranges, Infinity) as Source & {
+  const source = cheapestOf(index, request, ranges, Infinity)?.source as Source & {
     candidates: KeyCandidates;
   };
   const through = index.keyAt(source.candidates, Math.ceil(size / shareOf(request, source)) - 1);
@@ -88,14 +102,17 @@ function wholeMaxOf(request: StretchRequest): number {
 }
 
 /**
- * The size of a stretch that fills a read, if a list only bounds the first field of its order. Every
- * entity of a stretch then matches. It is twice the limit, since a stretch ends before any ties.
+ * The size of a stretch that fills a read, if a list only bounds the first field of its order,
+ * within a composite or not. Every entity of a stretch then matches. It is twice the limit, since a stretch ends before any ties.
  */
-function sureSizeOf({ conditions, terms, order, size, limit }: StretchRequest): number | undefined {
-  if (limit === undefined || order.length === 0 || terms.length > 0) return undefined;
+function sureSizeOf(request: StretchRequest): number | undefined {
+  const { conditions, terms, order: [first], size, limit, composites } = request;
+  if (limit === undefined || first === undefined || terms.length > 0) return undefined;
+  const { met } = sortedRangeOf(first.field, conditions, composites);
   const isBound = ({ field, sortKeys, intervals, isNegated }: FieldCondition): boolean =>
-    field === order[0]?.field && !isNegated && sortKeys === undefined && intervals?.length === 1;
-  return conditions.every(isBound) ? Math.min(size, 2 * limit) : undefined;
+    field === first.field && !isNegated && sortKeys === undefined && intervals?.length === 1;
+  const isSure = conditions.every((each) => met.includes(each) || isBound(each));
+  return isSure ? Math.min(size, 2 * limit) : undefined;
 }
 
 /** A stretch of the values of the first field that `head` leaves open, from the sort key `start`. */
@@ -107,8 +124,8 @@ function stretchOfValues(
 ): Stretch {
   const { conditions, terms, order, from } = request;
   const size = sureSizeOf(request) ?? request.size;
-  const by = order[splitPlace(order, head).sortKeys.length] as SortOrder[number];
-  const { field, isDescending } = by;
+  const depth = splitPlace(order, head).sortKeys.length;
+  const { field, isDescending } = order[depth] as SortOrder[number];
   const startOf = (sortKey: string) => head + (isDescending ? inverted(sortKey) : sortKey);
   const ofField = conditions.find((each) => each.field === field && !each.isNegated);
   const allowed = ofField === undefined ? [allSortKeys] : intervalsOf(ofField);
@@ -116,33 +133,49 @@ function stretchOfValues(
   let high = allowed.at(-1)?.[1] ?? "";
   if (start !== undefined && isDescending && endOf(start) < high) high = endOf(start);
   if (start !== undefined && !isDescending && start > low) low = start;
+  const range = sortedRangeOf(field, conditions, request.composites);
   const left = allowed.length === 1 ? conditions.filter((each) => each !== ofField) : conditions;
+  const unmet = left.filter((each) => !range.met.includes(each));
   const scanOf = (interval: Interval): IndexScan => {
-    const candidates = { kind: "values", field, intervals: [interval] } as const;
-    return { candidates, conditions: left, terms, order, from };
+    const intervals = [intervalIn(range, interval)];
+    const candidates = { kind: "values", field: range.field, intervals } as const;
+    return { candidates, conditions: unmet, terms, order, from };
   };
+  const valueAt = (interval: Interval, offset: number): string | undefined =>
+    index.valueAt({ field: range.field, isDescending }, intervalIn(range, interval), offset)
+      ?.slice(range.prefix.length);
   const offset = Math.ceil(size / shareOf(request, scanOf([low, high])));
-  const edge = index.valueAt(by, [low, high], offset);
+  const edge = valueAt([low, high], offset);
   if (edge === undefined) return { scan: scanOf([low, high]), rest: undefined };
-  if (edge !== index.valueAt(by, [low, high], 0)) {
+  if (edge !== valueAt([low, high], 0)) {
     return { scan: scanOf(isDescending ? [endOf(edge), high] : [low, edge]), rest: startOf(edge) };
   }
   const ties = { ...request, conditions: [...left, { field, sortKeys: new Set([edge]) }] };
   const stretch = stretchWithin(index, ties, startOf(edge));
   if (stretch.rest !== undefined) return stretch;
-  const next = index.valueAt(by, isDescending ? [low, edge] : [endOf(edge), high], 0);
-  return { scan: stretch.scan, rest: next && startOf(next) };
+  const next = valueAt(isDescending ? [low, edge] : [endOf(edge), high], 0);
+  return { ...stretch, rest: next && startOf(next) };
 }
 
 /** The sources of a filter, in the order of the effort that it takes to count their candidates. */
-function sourcesOf({ conditions, terms }: IndexFilter, from: string): Source[] {
+function sourcesOf({ conditions, terms, composites }: StretchRequest, from: string): Source[] {
   const ranges: Source[] = [];
   const others: Source[] = [];
   for (const condition of conditions) {
-    const left = { conditions: conditions.filter((each) => each !== condition), terms };
+    const range = sortedRangeOf(condition.field, conditions, condition.isNegated ? [] : composites);
+    const unmet = conditions.filter((each) => each !== condition && !range.met.includes(each));
+    const left = { conditions: unmet, terms };
+    const { field, prefix } = range;
     const value = onlyValueOf(condition);
-    if (value !== undefined) ranges.push({ ...left, candidates: { kind: "keys", value, from } });
-    else others.push({ ...left, candidates: { kind: "values", ...condition } });
+    if (value !== undefined) {
+      const own = { field, sortKey: prefix + value.sortKey };
+      ranges.push({ ...left, candidates: { kind: "keys", value: own, from } });
+    } else if (prefix === "") {
+      others.push({ ...left, candidates: { kind: "values", ...condition } });
+    } else {
+      const intervals = intervalsOf(condition).map((interval) => intervalIn(range, interval));
+      others.push({ ...left, candidates: { kind: "values", field, intervals } });
+    }
   }
   ranges.push({ conditions, terms, candidates: { kind: "keys", from } });
   if (terms.length === 0) return [...ranges, ...others];
@@ -155,12 +188,15 @@ function cheapestOf(
   request: StretchRequest,
   sources: readonly Source[],
   most: number,
-): Source | undefined {
-  let cheapest: Source | undefined;
+): CountedSource | undefined {
+  let cheapest: CountedSource | undefined;
   for (const source of sources) {
     const share = shareOf(request, source);
-    const cost = share * index.count(source.candidates, Math.floor(most / share));
-    if (cost < most || (cost === most && cheapest === undefined)) [cheapest, most] = [source, cost];
+    const count = index.count(source.candidates, Math.floor(most / share));
+    const cost = share * count;
+    if (cost > most || (cost === most && cheapest !== undefined)) continue;
+    cheapest = { source, count };
+    most = cost;
   }
   return cheapest;
 }

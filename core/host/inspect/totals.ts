@@ -99,7 +99,7 @@ function scannedTotals(
   const wholeOf = (part: MemoryIndex, changes = {}) =>
     stretchOf(part, { ...request, size: Number.MAX_SAFE_INTEGER, ...changes }).scan;
   const except = stale.places(wholeOf(stale, { terms: [], order: [], from: "" }), Infinity);
-  const { scan, rest } = stretchOf(stored, { ...request, size });
+  const { scan, rest } = stretchOf(stored, { ...request, size, composites: index.composites });
   const totals = stored.totals(scan, query, except);
   if (totals === undefined) return undefined;
   const recent = present.totals(wholeOf(present), query, [], rest);

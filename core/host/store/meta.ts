@@ -21,6 +21,12 @@ export const ledgerStoreVersion = 2;
  */
 export const indexedStoreVersion = 3;
 
+/**
+ * The format version of a store whose index has had a composite entry, from format 9 on. An earlier
+ * release would leave its values in the tables of the index.
+ */
+export const compositeStoreVersion = 4;
+
 /** The metadata of a store. */
 export interface Meta extends LedgerSummary {
   readonly format: number;
@@ -96,8 +102,8 @@ export function readMeta(store: StoreReader, name: string): Meta {
   const text = store.get("meta", metaKey);
   if (text === undefined) throw storeError(name, "it is empty");
   const meta = decodeData(text) as unknown as Meta;
-  if (meta.format > indexedStoreVersion) {
-    const why = `its format has version ${meta.format}, expected at most ${indexedStoreVersion}`;
+  if (meta.format > compositeStoreVersion) {
+    const why = `its format has version ${meta.format}, expected at most ${compositeStoreVersion}`;
     throw storeError(name, `${why}. A newer version of Ovid wrote it; use that version`);
   }
   if (meta.name !== name) throw storeError(name, `it is a copy of "${meta.name}"`);

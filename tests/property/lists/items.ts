@@ -1,5 +1,10 @@
 // The agent of the property test of lists, in several revisions, and generators of its keys, states and filters.
 
+import {
+  compositesOf,
+  type SortableEntry,
+  sortableFieldsOf,
+} from "../../../core/contract/sortable.ts";
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
@@ -9,7 +14,7 @@ import { withIndexSource } from "../../rigs/index_source.ts";
 /** What a deploy can change. */
 export interface Code {
   readonly index: number;
-  readonly sortable: readonly string[];
+  readonly sortable: readonly SortableEntry[];
   readonly search: number;
   readonly version: number;
   /** Whether the index also has the fields of `more`, under names that its source does not show. */
@@ -20,7 +25,7 @@ export interface Code {
 
 export const firstCode: Code = {
   index: 0,
-  sortable: ["at", "name", "kind"],
+  sortable: [["kind", "at"], "name", "kind", ["tags", "kind", "name"]],
   search: 2,
   version: 1,
 };
@@ -142,8 +147,15 @@ export function drawDeploy(random: Random, code: Code): [Code, touched: string[]
     const version = code.version + randomInteger(random, 1, 2);
     return [{ ...code, version }, version < renamingVersion ? [] : ["kind"]];
   }
-  const sortable = [...["name", "kind", "extra"].filter(() => random() < 0.6), "at"];
-  const added = sortable.filter((field) => !code.sortable.includes(field));
+  const within = (field: string, ...all: string[][]) =>
+    pick(random, [field, ...all.map((first) => [...first, field])]);
+  const sortable = [
+    ...[within("name", ["at"], ["tags", "kind"]), "kind", within("extra", ["kind"])]
+      .filter(() => random() < 0.6),
+    within("at", ["kind"], ["tags"]),
+  ];
+  const before = sortableFieldsOf(code);
+  const added = sortableFieldsOf({ sortable }).filter((field) => !before.includes(field));
   return [{ ...code, sortable }, added.map((field) => `order ${field}`)];
 }
 
@@ -212,7 +224,19 @@ export function drawField(random: Random, { isWide }: Code, all: readonly object
   return pick(random, own) ?? pick(random, fields);
 }
 
-export function drawOrder(random: Random, { sortable }: Code) {
+/** A filter and an order that a composite entry of the code serves; undefined if it has none. */
+export function drawWithin(random: Random, code: Code, all: readonly object[]) {
+  const [composite, holder] = [pick(random, compositesOf(code)), pick(random, all) ?? {}];
+  if (composite === undefined) return undefined;
+  const valueOf = (field: string) => pick(random, [holder[field]].flat()) ?? null;
+  return {
+    where: Object.fromEntries(composite.slice(0, -1).map((field) => [field, valueOf(field)])),
+    orderBy: { [composite.at(-1)]: pick(random, ["asc", "desc"]) },
+  };
+}
+
+export function drawOrder(random: Random, code: Code) {
+  const sortable = sortableFieldsOf(code);
   const names = [0, ...several(random, 4, () => 0)].map(() => pick(random, sortable));
   return Object.fromEntries(names.map((field) => [field, pick(random, ["asc", "desc"])]));
 }
@@ -241,7 +265,7 @@ export function drawFilter(random: Random, code: Code, all: readonly object[]) {
     };
     const known = [
       ...["in", "not", "not", "all"],
-      ...code.sortable.includes(field) ? ["gt", "gte", "lt", "lte", "startsWith"] : [],
+      ...sortableFieldsOf(code).includes(field) ? ["gt", "gte", "lt", "lte", "startsWith"] : [],
     ];
     const operators = several(random, 2, () => pick(random, known));
     where[field] = operators.length === 0

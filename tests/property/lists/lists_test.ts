@@ -94,7 +94,7 @@ const onStores: Record<string, Omit<Search, "place">> = {
 };
 
 const quick: Record<string, Search> = {
-  "on a host": { place: onHost, keys: 150, moves: 120, reaches: ["indexing"] },
+  "on a host": { place: onHost, keys: 150, moves: 120, runs: 2, reaches: ["indexing"] },
   "while three boxes become one": { place: inGrids({ boxes }, { box: a }), keys: 25, moves: 30 },
   "while 2 shards become 3": { place: shards(2, 3), keys: 20, moves: 15, reaches: [changes[0]] },
 };

@@ -27,6 +27,7 @@ import {
   drawOrder,
   drawState,
   drawText,
+  drawWithin,
   fields,
   firstCode,
   hasSearch,
@@ -111,7 +112,8 @@ export class Trial {
       const field = drawField(random, this.#code, this.#all());
       const sum = random() < 0.6 ? "amount" : field;
       // Stores have a short way for counts without a filter.
-      const filter = random() < 0.25 ? {} : this.#drawFilter();
+      const within = random() < 0.2 ? drawWithin(random, this.#code, this.#all()) : undefined;
+      const filter = random() < 0.25 ? {} : this.#drawFilter(within?.where);
       this.checkCount({ ...filter, ...pick(random, [{}, { by: field }, { by: field }, { sum }]) });
     } catch (error) {
       if (!(error instanceof RightRefusal)) throw error;
@@ -368,10 +370,15 @@ export class Trial {
 
   #drawList() {
     const [random, { size }] = [this.#random, this.#states];
+    const within = random() < 0.3 ? drawWithin(random, this.#code, this.#all()) : undefined;
+    const order = random() < 0.7 ? drawOrder(random, this.#code) : undefined;
     return {
-      ...this.#drawFilter(),
-      limit: Math.min(1000, 1 + Math.floor(size * (0.04 + random() ** 2))),
-      ...random() < 0.7 && { orderBy: drawOrder(random, this.#code) },
+      ...this.#drawFilter(within?.where),
+      limit: Math.min(
+        1000,
+        1 + Math.floor(size * (within ? 0.04 * random() : 0.04 + random() ** 2)),
+      ),
+      ...(within ?? order) && { orderBy: { ...within?.orderBy, ...order } },
       ...random() < 0.3 &&
         {
           fields: [
@@ -383,9 +390,11 @@ export class Trial {
     };
   }
 
-  #drawFilter() {
+  /** @param fixed Some values that the filter requires. */
+  #drawFilter(fixed?: object) {
     const [random, code] = [this.#random, this.#code];
-    const filter = drawFilter(random, code, this.#all());
+    const drawn = drawFilter(random, code, this.#all());
+    const filter = drawn.asText ? drawn : { ...drawn, where: { ...drawn.where, ...fixed } };
     if (random() >= (hasSearch(code) ? 0.4 : 0.05)) return filter;
     const own = phrasesOf(code, pick(random, [...this.#states.values()]) ?? {})
       .flatMap(({ terms }) => terms);
