@@ -107,6 +107,7 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
     "store",
     "state",
     "requests",
+    "collections",
     "work",
     "transfer",
     "inspect",

@@ -29,6 +29,7 @@ import { listParts } from "./lists/update.ts";
 import { rowIdParts } from "./row_ids.ts";
 import { openToWrite, openWithoutJournal } from "./sqlite.ts";
 import { loadCommitParts } from "./transaction.ts";
+import { isOwnedKey } from "../../core/contract/owned_keys.ts";
 
 /** How many characters of rows are inserted at once. */
 const batchLength = 500_000;
@@ -225,7 +226,10 @@ function settleLosses(store: FileStore, marked: readonly LostRow[]): void {
     marked.every((row) => store.get("meta", lostKeyOf(row)) !== undefined);
   store.whileClosed(() => markInFile(store.path, lost, emptied));
   if (isSalvaged) return;
-  const entities = keysIn(store, "entity").reduce((count) => count + 1, 0);
+  const entities = keysIn(store, "entity").reduce(
+    (count, key) => count + Number(!isOwnedKey(key)),
+    0,
+  );
   if (entities < meta.entities) {
     throw storeError(
       store.name,

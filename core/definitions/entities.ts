@@ -8,11 +8,12 @@ import type { AgentDefinition } from "../contract/definition.ts";
 import { quickCheck, validateJson, withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import { withDerived } from "../contract/own_parts.ts";
+import { isOwnedKey } from "../contract/owned_keys.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
 export type EntityRecord = readonly [key: string, record?: unknown];
 
-/** The durable state of an agent with `keyedBy`. */
+/** The durable state of an agent with `keyedBy`. As one value, it also has the text of each key that an entity owns. */
 export type Entities = Map<string, unknown>;
 
 /** The part of a context that entities need. */
@@ -56,6 +57,7 @@ export function entityParts(
       const change = value as EntityRecord;
       const [key] = change;
       if (change.length === 1) return void entities.delete(key);
+      if (isOwnedKey(key)) return void entities.set(key, JSON.stringify(change[1]));
       let entity = entities.get(key);
       // The defaults of a schema are in the first record.
       if (entity === undefined) entities.set(key, entity = derived.updates ? {} : durable(attrs));
@@ -64,7 +66,12 @@ export function entityParts(
     ...upgrade && {
       upgrade(entities, fromVersion) {
         if (!(entities instanceof Map)) throw new Error("its data were written without keyedBy");
-        return new Map(Array.from(entities, ([key, each]) => [key, upgrade(each, fromVersion)]));
+        return new Map(
+          Array.from(
+            entities,
+            ([key, each]) => [key, isOwnedKey(key) ? each : upgrade(each, fromVersion)],
+          ),
+        );
       },
     },
     ...entityHandlers(definition, keyedBy),
@@ -110,7 +117,7 @@ function entityRecordSchema(own: Schema<unknown>): Schema<unknown> {
     if (!Array.isArray(value) || typeof value[0] !== "string") {
       return { issues: [{ message: "it names no key, as if it was written without keyedBy" }] };
     }
-    if (value.length === 1 || quickCheck(own)(value[1])) return { value };
+    if (value.length === 1 || isOwnedKey(value[0]) || quickCheck(own)(value[1])) return { value };
     const verdict = validateJson(own, value[1]);
     return verdict.ok ? { value: [value[0], verdict.value] } : { issues: verdict.issues };
   }, { type: "array" });
@@ -131,6 +138,9 @@ export const inexactKey = "a number that JSON cannot hold exactly is no key; sen
 export function validateEntityKey(message: unknown, keyedBy: string): string | undefined {
   const key = fieldsOf(message)[keyedBy];
   if (isInexactKey(key)) return `${keyedBy}: ${inexactKey}`;
+  if (typeof key === "string" && isOwnedKey(key)) {
+    return `${keyedBy}: a key cannot begin with U+007F, "r", U+007F, which Ovid keeps for its own keys`;
+  }
   if (entityKeyOf(key) !== undefined) return undefined;
   return `${keyedBy}: expected a string or a number, since the agent is keyed by this field`;
 }

@@ -13,7 +13,7 @@ import {
   encodeSynced,
 } from "../../core/host/journal/journal_format.ts";
 import {
-  compositeStoreVersion,
+  format9StoreVersion,
   indexedStoreVersion,
   ledgerStoreVersion,
   storeVersion,
@@ -47,7 +47,7 @@ export function formatBlocks(): Record<string, string> {
       ["store", `${storeVersion}`, "the field `format` in its table `meta`"],
       ["store with only a ledger", `${ledgerStoreVersion}`, "the same field"],
       ["store with an index", `${indexedStoreVersion}`, "the same field"],
-      ["store with a composite entry in its index", `${compositeStoreVersion}`, "the same field"],
+      ["store with a composite entry or owned rows", `${format9StoreVersion}`, "the same field"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
       ["backup", `${formatVersions.backup}`, "its file `FORMAT`"],
       ["snapshot file of Gobby", `${formatVersions.gobby}`, "the field `gobby` of its first line"],

@@ -12,6 +12,7 @@ import { freshAlarmQueue, parseQueue } from "../rows/queues.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { type AgentData, baseOf } from "../store/overlay.ts";
 import { eraseGivenUp } from "../work/erasure.ts";
+import { awaitsPurge } from "../collections/purge.ts";
 
 /** Runs one phase of a compaction for an agent. The dispatcher calls this like a handler. */
 export function compactAgent(state: object, context: RecordingContext, pass: CompactionPass): void {
@@ -78,6 +79,9 @@ function awaitSweep(agent: string, data: KeyedData, pass: CompactionPass): void 
   const { toUpgrade = 0 } = sweep?.status ?? {};
   if (toUpgrade > 0) {
     pass.waits(`${agent} waits for the upgrade of its entities`, toUpgrade);
+  }
+  if (awaitsPurge(data)) {
+    pass.waits(`${agent} is freeing deleted rows`, data.position);
   }
   if (index.isBuilding) pass.waits(`${agent} waits for its index`, index.count);
   const [oldest] = rows.keys("answer", "", 1);

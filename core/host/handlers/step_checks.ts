@@ -13,6 +13,7 @@ import { failOrphans } from "../work/deletion.ts";
 import type { EffectRecorder } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
 import { requireUnique } from "./unique.ts";
+import { finishRows } from "../collections/step_rows.ts";
 
 type CheckedStep = Step & { readonly instance: AgentInstance };
 
@@ -22,6 +23,7 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
   const durable = scope?.entity?.durable;
   // These checks must come now: the request enters the dedup table next, which cannot be undone.
   if (result !== undefined) refusePromise(result, scope?.type);
+  if (scope?.rows !== undefined) finishRows(step);
   if (scope?.isChanged) instance.requireLoadable(durable);
   if (scope?.isChanged && instance.definition.index) {
     const { guard, definition } = instance;

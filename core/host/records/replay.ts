@@ -33,6 +33,7 @@ import {
   upgraded,
 } from "./stored_state.ts";
 import { completeWhole } from "../../schema/updates/updates.ts";
+import { isOwnedKey } from "../../contract/owned_keys.ts";
 
 /** How many records are applied between two yields. */
 const recordsAtOnce = 16;
@@ -57,7 +58,8 @@ export function applyStored(
   }
   if (isEntityRow(record)) {
     const [key, row] = parseEntityRow(record);
-    (ownOf(stored) as Entities).set(key, loadEntity({ definition, attrs, given }, key, row));
+    const state = isOwnedKey(key) ? row : loadEntity({ definition, attrs, given }, key, row);
+    (ownOf(stored) as Entities).set(key, state);
     return stored;
   }
   const found = ledgerOf(stored);

@@ -180,6 +180,15 @@ export class Rows implements StoreReader {
     rows.set(key, value);
   }
 
+  /** Returns a function that undoes all later calls of `set` for a row. It is valid until a flush begins. */
+  undoing(table: Table, key: string): () => void {
+    const before = this.#next.get(table)?.get(key);
+    return () => {
+      if (before !== undefined) this.set(table, key, before);
+      else if (this.#next.get(table)?.delete(key)) this.#count--;
+    };
+  }
+
   /**
    * Buffers a row that does not exist yet. If the row is deleted before the next flush, as most
    * work is, the store gets neither the row nor a tombstone. So nothing else may write that row to

@@ -37,6 +37,8 @@ import { digestOf } from "../../data/digest.ts";
 import { isObject } from "../../data/record.ts";
 import { requireAllStoredAsIs } from "../../data/stored_as_is.ts";
 import { hasOwnApply } from "../../definitions/monitor.ts";
+import { isOwnedKey, ownedPrefix } from "../../contract/owned_keys.ts";
+import { endOf } from "../../store_index.ts";
 
 export interface CacheOptions {
   readonly rows: Rows;
@@ -53,6 +55,8 @@ export interface CacheOptions {
 
 /** The most deferred records of an entity. Its first use applies them within one time limit. */
 export const deferredMax = 32;
+
+const endOfOwned = endOf(ownedPrefix);
 
 export class EntityCache {
   /**
@@ -271,6 +275,14 @@ export class EntityCache {
 
   /** Up to `limit` row keys of existing entities, dirty ones included, in order from `from`. */
   keys(from: string, limit: number): string[] {
+    const keys = this.allKeys(from, limit);
+    const owned = (keys.at(-1) ?? "") < ownedPrefix ? -1 : keys.findIndex(isOwnedKey);
+    if (owned < 0) return keys;
+    return keys.slice(0, owned).concat(this.allKeys(endOfOwned, limit - owned));
+  }
+
+  /** Like {@linkcode keys}, with the keys that entities own. A copy needs those too. */
+  allKeys(from: string, limit: number): string[] {
     const sources = [this.#changed, this.#flushing];
     return mergeKeys(
       [

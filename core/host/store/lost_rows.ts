@@ -32,6 +32,7 @@ import {
   queueKeyOf,
   queueOf,
 } from "../rows/queues.ts";
+import { isOwnedKey } from "../../contract/owned_keys.ts";
 
 export const lostPrefix = "lost ";
 
@@ -115,7 +116,7 @@ export function* dropLost(
   for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
   for (const [table, key] of lost) {
     changes.push([table, key, null]);
-    if (table !== "entity") continue;
+    if (table !== "entity" || isOwnedKey(key)) continue;
     owners.add(textOfRowKey(key));
     const fields = store.get("indexed", fieldsPrefix + key) ?? noFields;
     changeRows(key, [fields, noFields], (row, value) => changes.push(["indexed", row, value]));

@@ -22,10 +22,10 @@ export const ledgerStoreVersion = 2;
 export const indexedStoreVersion = 3;
 
 /**
- * The format version of a store whose index has had a composite entry, from format 9 on. An earlier
- * release would leave its values in the tables of the index.
+ * The format version of a store that has had owned rows, or a composite entry in its index. An
+ * earlier release would take the former for entities, and leave the latter's values behind.
  */
-export const compositeStoreVersion = 4;
+export const format9StoreVersion = 4;
 
 /** The metadata of a store. */
 export interface Meta extends LedgerSummary {
@@ -33,6 +33,8 @@ export interface Meta extends LedgerSummary {
   readonly name: string;
   readonly position: number;
   readonly entities: number;
+  /** Set once the table of the entities has had a key that one of them owns. */
+  readonly hasOwned?: true;
   readonly versions: RowVersions;
   /** The latest record that stores the agent's attrs (its settings in the grid). */
   readonly attrs: string | undefined;
@@ -102,8 +104,8 @@ export function readMeta(store: StoreReader, name: string): Meta {
   const text = store.get("meta", metaKey);
   if (text === undefined) throw storeError(name, "it is empty");
   const meta = decodeData(text) as unknown as Meta;
-  if (meta.format > compositeStoreVersion) {
-    const why = `its format has version ${meta.format}, expected at most ${compositeStoreVersion}`;
+  if (meta.format > format9StoreVersion) {
+    const why = `its format has version ${meta.format}, expected at most ${format9StoreVersion}`;
     throw storeError(name, `${why}. A newer version of Ovid wrote it; use that version`);
   }
   if (meta.name !== name) throw storeError(name, `it is a copy of "${meta.name}"`);

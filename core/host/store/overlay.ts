@@ -12,6 +12,8 @@ import type { KeyedData } from "./keyed_data.ts";
 import { OverlayEntities } from "./overlay_entities.ts";
 import { Rows } from "../rows/rows.ts";
 import type { StoredLedger } from "../rows/stored_ledger.ts";
+import { isOwnedRecord, type OwnedChange } from "../../contract/owned_keys.ts";
+import { rowKeyOf } from "../../store.ts";
 
 /** The data of an agent with `keyedBy`, on one box or on several. */
 export type AgentData = KeyedData | Overlay;
@@ -41,10 +43,11 @@ export class Overlay {
    * `base.position <= #position`.
    */
   #position: number;
-  /** The records of the ledger that are not committed, oldest first. */
-  readonly #ledgerRecords = new Queue<LedgerRecord>();
+  /** The uncommitted records that have changed `rows`, oldest first: those of the ledger, and of owned keys. */
+  readonly #rowRecords = new Queue<LedgerRecord | OwnedChange>();
+  #hasOwned = false;
   /**
-   * `rows` holds its changes in two generations. This is how many more ledger records must commit
+   * `rows` holds its changes in two generations. This is how many more of those records must commit
    * before the older generation can be dropped; undefined if there is no older generation.
    */
   #commitsUntilDrop: number | undefined;
@@ -78,6 +81,11 @@ export class Overlay {
     return this.#position;
   }
 
+  /** See {@linkcode KeyedData.hasOwned}. */
+  get hasOwned(): boolean {
+    return this.#hasOwned || this.base.hasOwned;
+  }
+
   get isBehind(): boolean {
     return this.base.isBehind;
   }
@@ -95,7 +103,7 @@ export class Overlay {
   begin(): void {
     while (this.#undoes.length > 0) this.#undoes.pop();
     this.#before.position = this.#position;
-    this.#before.records = this.#ledgerRecords.size;
+    this.#before.records = this.#rowRecords.size;
   }
 
   enter(key: string): unknown {
@@ -119,7 +127,7 @@ export class Overlay {
   rollBack(): void {
     while (this.#undoes.length > 0) this.#undoes.pop()?.();
     this.#position = this.#before.position;
-    this.#ledgerRecords.truncate(this.#before.records);
+    this.#rowRecords.truncate(this.#before.records);
     this.end();
   }
 
@@ -128,9 +136,18 @@ export class Overlay {
     this.#position++;
   }
 
+  applyOwned(change: OwnedChange): void {
+    const [key, text] = change;
+    this.#hasOwned = true;
+    this.#undoes.push(this.rows.undoing("entity", rowKeyOf(key)));
+    this.rows.set("entity", rowKeyOf(key), text);
+    this.#rowRecords.push(change);
+    this.#position++;
+  }
+
   applyToLedger(record: LedgerRecord): void {
     this.ledger.apply(record);
-    this.#ledgerRecords.push(record);
+    this.#rowRecords.push(record);
     this.#position++;
   }
 
@@ -164,12 +181,14 @@ export class Overlay {
   commit(text: string): void {
     const { base } = this;
     assert(base.position < this.#position, "the overlay has an uncommitted record");
+    const isOwned = isOwnedRecord(text);
     if (text === settledRecord) base.group?.settle();
-    else if (!isLedgerRecord(text) || isEntityRow(text)) this.entities.commit(text);
+    else if (isEntityRow(text) || !(isOwned || isLedgerRecord(text))) this.entities.commit(text);
     else {
-      const record = this.#ledgerRecords.shift();
+      const record = this.#rowRecords.shift();
       assert(record !== undefined, "a record of this term has passed the overlay");
-      base.ledger.apply(record);
+      if (isOwned) base.setOwned(record as OwnedChange);
+      else base.ledger.apply(record as LedgerRecord);
       this.#forgetRows();
     }
     base.count(text);
@@ -204,7 +223,7 @@ export class Overlay {
       if (--this.#commitsUntilDrop > 0) return;
       this.rows.endFlush();
     }
-    this.#commitsUntilDrop = this.rows.count === 0 ? undefined : this.#ledgerRecords.size;
+    this.#commitsUntilDrop = this.rows.count === 0 ? undefined : this.#rowRecords.size;
     if (this.#commitsUntilDrop !== undefined) this.rows.beginFlush();
   }
 }

@@ -39,6 +39,18 @@ export interface StoreLimits {
   readonly builtAtOnce?: number;
   /** Overrides {@linkcode scannedAtOnce}. */
   readonly scanned?: number;
+  /** Overrides the usual sizes for the rows that entities own. */
+  readonly rowSizes?: RowSizes;
+}
+
+/** @internal */
+export interface RowSizes {
+  /** The most rows of a range that a step deletes itself. */
+  readonly deleted: number;
+  /** A segment of a collection is split when it has twice as many rows. */
+  readonly segment: number;
+  /** The keys that one step of a purge deletes. */
+  readonly purged: number;
 }
 
 export const storeLimits: StoreLimits = {

@@ -148,7 +148,7 @@ function keysFrom(
   table: CopiedTable,
   from: string,
 ): string[] {
-  if (table === "entity") return entities.keys(from, keysAtOnce);
+  if (table === "entity") return entities.allKeys(from, keysAtOnce);
   // Skip the expired generations of idempotency keys, which sort first.
   const first = table === "answer" ? sortable(ledger.oldestKeyGeneration) : "";
   return rows.keys(table, from > first ? from : first, keysAtOnce);

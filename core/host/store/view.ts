@@ -5,12 +5,13 @@
 import { readJson } from "../../data/json.ts";
 import { keepShared } from "../../data/sharing.ts";
 import type { Entities } from "../../definitions/entities.ts";
-import { keysIn } from "../../store.ts";
+import { keysIn, textOfRowKey } from "../../store.ts";
 import type { KeyedAnswer } from "../records/answer_table.ts";
 import { type Ledger, storedOf, type Work } from "../records/ledger.ts";
 import { entityKeysIn } from "./entity_cache.ts";
 import type { AgentData } from "./overlay.ts";
 import { unlessThrown } from "../../error.ts";
+import { ownedPrefix } from "../../contract/owned_keys.ts";
 
 /** A view of all entities and the ledger. Reading it does not affect which entities are cached. */
 export class WholeView {
@@ -77,6 +78,9 @@ export function wholeOf(data: AgentData): unknown {
   const keys = new Set([...entityKeysIn(data.entities), ...data.entities.changedStates.keys()]);
   const states = keys.values().map((key) => [key, data.entities.peek(key)] as const);
   const entities = new Map(states.filter(([, state]) => state !== undefined));
+  for (const rowKey of data.hasOwned ? keysIn(data.rows, "entity", ownedPrefix) : []) {
+    entities.set(textOfRowKey(rowKey), data.rows.get("entity", rowKey));
+  }
   return storedOf(keepShared(entities), new WholeView(data).ledger);
 }
 

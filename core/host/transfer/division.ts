@@ -2,7 +2,7 @@
 // new shard takes its share of each old shard, applies the later records that concern this share,
 // and joins its shares when the old shards have closed.
 //
-// - Entities, their pending work and their idempotency keys go to the shard of the entity's key.
+// - Entities, their rows, their pending work and their idempotency keys go to the shard of the entity's key.
 // - Callers' sessions go to all shards, since a session does not say which entities it addressed.
 // - Markers, such as holds on activities, go to all shards too.
 //
@@ -28,6 +28,7 @@ import {
   type Work,
 } from "../records/ledger.ts";
 import { isEntityRow, parseEntityRow } from "../records/row_records.ts";
+import { ownerOf } from "../../contract/owned_keys.ts";
 
 /**
  * Identifies one new `shard` when the number of shards changes `from` one count `into` another. For
@@ -49,7 +50,7 @@ const keysAtOnce = 10_000;
 
 /** Returns a test for whether a key belongs to the new shard. */
 export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
-  return (key) => into === 1 || shardOf(key, into) === shard;
+  return (key) => into === 1 || shardOf(ownerOf(key), into) === shard;
 }
 
 /** The old shards that can have keys of a new one. From 4 to 2, these are 0 and 2 for shard 0. */

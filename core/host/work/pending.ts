@@ -18,6 +18,7 @@ import { dueTimer, endWork, findWork, isDue, workTimer } from "./work.ts";
 import { backfillTimer, defaultsTimer, storeDefaults } from "./backfill.ts";
 import { probeTimer } from "./probes.ts";
 import { rateTimer } from "./rate_limit.ts";
+import { purgeTimer } from "../collections/purge.ts";
 
 /** The handlers of the timers that pending work sets. */
 export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknown> = new Map([
@@ -30,6 +31,7 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
   [sweepTimer, (step) => agendaOf(step).sweepOn(step)],
   [backfillTimer, (step) => agendaOf(step).backfill.advance(step)],
   [defaultsTimer, storeDefaults],
+  [purgeTimer, (step) => agendaOf(step).purge.advance(step)],
   [probeTimer, sendProbe],
   [lossTimer, repeatLost],
   [attemptTimer, onAttemptTimeout],

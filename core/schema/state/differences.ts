@@ -70,8 +70,8 @@ function isOutputOf(type: ValueType, value: unknown): boolean {
 export const isMisfit = ({ kind }: SchemaDifference): boolean => kind === "misfit";
 
 /** A misfit in words, such as `durable.lines[].units is a string, expected a number`. */
-export const describeMisfit = ({ path, detail }: SchemaDifference): string =>
-  `durable.${path} ${detail}`;
+export const describeMisfit = ({ path, detail }: SchemaDifference, root = "durable"): string =>
+  `${root}.${path} ${detail}`;
 
 /** The option of a union that a value is closest to; undefined if it is like none. */
 export function optionFor(options: readonly ValueType[], value: unknown): ValueType | undefined {

@@ -18,6 +18,7 @@ export function judgeUnknown(
   found: readonly DroppedField[],
   received: Provenance,
   mayReset: boolean,
+  root: string,
 ): UnknownParts {
   const kept = new Set<string>();
   let problem: string | undefined;
@@ -25,7 +26,7 @@ export function judgeUnknown(
     if (field.fate === "keep" || (field.fate === "default" && mayReset)) continue;
     const name = nameOfDropped(field);
     const verdict = field.fate === "default" ? undefined : received.verdictOn(name, field.value);
-    if (verdict === undefined) problem ??= describeDropped(field, "durable");
+    if (verdict === undefined) problem ??= describeDropped(field, root);
     if (verdict === "keep") kept.add(name);
   }
   return { kept, problem };

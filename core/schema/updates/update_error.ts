@@ -2,8 +2,8 @@
 
 /** An update names a field that the schema in `durable` lacks. */
 export class UnknownFieldError extends TypeError {
-  constructor(field: string) {
-    super(`durable has no field ${JSON.stringify(field)}`);
+  constructor(field: string, root = "durable") {
+    super(`${root} has no field ${JSON.stringify(field)}`);
   }
 }
 

@@ -512,5 +512,7 @@ export function recordedWhole(
 ): unknown {
   if (updates === undefined) return durable;
   if (!(durable instanceof Map)) return updates.recorded(durable);
-  return new Map(Array.from(durable, ([key, state]) => [key, updates.recorded(state)]));
+  return new Map(
+    Array.from(durable, ([key, state]) => [key, isObject(state) ? updates.recorded(state) : state]),
+  );
 }

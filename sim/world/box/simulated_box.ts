@@ -121,6 +121,7 @@ function drawStoreLimits(seed: bigint): StoreLimits {
     rows,
     recordsLength: 250 * rows,
     scanned: 32 * rows,
+    rowSizes: { deleted: 4, segment: 4, purged: 4 },
     logEntries: 4 ** randomInteger(random, 1, 4),
   };
 }

@@ -9,7 +9,7 @@ import { MapStores } from "../../../core/host/store/map_store.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { scannedAtOnce, storeLimits } from "../../../core/host/store/rules.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
-import type { Stores } from "../../../core/store.ts";
+import type { Store, Stores } from "../../../core/store.ts";
 import { Applier } from "../../../sim/rehearsal/change/applier.ts";
 import { Plans, RunStages } from "../../../sim/rehearsal/change/plans.ts";
 import { plainGrid } from "../../../sim/world/plain_grid.ts";
@@ -28,6 +28,8 @@ export interface Placement {
   flush?(): void;
   /** How far the open flush is, if the test decides that. */
   phase?(): string | undefined;
+  /** The store, if the test decides when it is written. */
+  store?(): Store;
   deploy(definition: AgentDefinition): void;
   /** Applies the next grid, and returns whether there was one. */
   change(): boolean;
@@ -58,7 +60,8 @@ export const onHost = (
   { stores = new MapStores(), scanned = pick(random, [2, 7, 50, scannedAtOnce]) }: HostOptions = {},
 ): Placement => {
   const entities = pick(random, [1, 8, Infinity]);
-  const limits = { ...storeLimits, entities, rows: 1e6, builtAtOnce: 64, scanned };
+  const rowSizes = { deleted: 3, segment: 2, purged: 2 };
+  const limits = { ...storeLimits, entities, rows: 1e6, builtAtOnce: 64, scanned, rowSizes };
   const agent = new Stepper(definition, {}, { stores, limits });
   let number = 0;
   let flush: Generator<string, void> | undefined;
@@ -85,6 +88,7 @@ export const onHost = (
       agent.checkpoint();
     },
     phase: () => phase,
+    store: () => agent.data.store,
     deploy: restart,
     change: () => false,
   };

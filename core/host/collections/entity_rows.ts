@@ -1,0 +1,220 @@
+// The rows of one entity during one step, as texts. A step costs what it touches: a large deletion only notes its keys as
+// dead, reads jump over them, and purge.ts deletes them later.
+
+import { type RowId, rowLimits } from "../../contract/rows.ts";
+import { sortKeyOf } from "../../data/sort_key.ts";
+import type { Interval } from "../../store_index.ts";
+import { type CollectionHead, formatHead, type Head, parseHead } from "./head.ts";
+import { hasKey, partsOutside, successorOf, withRange } from "./key_ranges.ts";
+import type { OwnedTable } from "./owned_table.ts";
+import { endPosition, Segments } from "./segments.ts";
+import type { RowSizes } from "../store/rules.ts";
+
+const usualRowSizes: RowSizes = { deleted: 100, segment: 1024, purged: 256 };
+
+export const allPositions: Interval = ["", endPosition];
+
+/** The starts of the keys of a collection's rows and segments, and the end of both. */
+function keysOf(name: string, { life }: CollectionHead) {
+  return { rows: `${name} ${life} `, segments: `${name} ${life}#`, end: `${name} ${life}$` };
+}
+
+export class EntityRows {
+  /** About how many characters the rows have gained. It is negative if they have lost some. */
+  growth = 0;
+  readonly #table: OwnedTable;
+  readonly #sizes: RowSizes;
+  readonly #head: Head;
+  /** The head as the table has it. */
+  #stored: string | null;
+  #isChanged = false;
+  /** An error of the table, which may have interrupted a change. The step must fail, even if its handler catches that. */
+  #interruption: { readonly error: unknown } | undefined;
+
+  constructor(table: OwnedTable, sizes: RowSizes = usualRowSizes) {
+    const text = table.get("");
+    const guarded = <T>(act: () => T): T => {
+      try {
+        return act();
+      } catch (error) {
+        this.#interruption = { error };
+        throw error;
+      }
+    };
+    this.#table = {
+      get: (key) => guarded(() => table.get(key)),
+      keys: (...given) => guarded(() => table.keys(...given)),
+      set: (key, text) => guarded(() => table.set(key, text)),
+    };
+    this.#sizes = sizes;
+    this.#head = parseHead(text);
+    this.#stored = text ?? null;
+  }
+
+  /** Whether any key waits for its purge. */
+  get hasDead(): boolean {
+    return this.#head.dead.length > 0;
+  }
+
+  count(name: string): number {
+    return this.#head.collections.get(name)?.count ?? 0;
+  }
+
+  /** The highest numeric id that a collection has had, or 0. */
+  lastId(name: string): number {
+    return this.#head.collections.get(name)?.last ?? 0;
+  }
+
+  get(name: string, position: string): string | undefined {
+    const collection = this.#head.collections.get(name);
+    if (!collection?.count) return undefined;
+    const key = keysOf(name, collection).rows + position;
+    return hasKey(this.#head.dead, key) ? undefined : this.#table.get(key);
+  }
+
+  /** The first positions of the rows in a range, or the last ones in reverse. */
+  positions(name: string, [low, high]: Interval, limit: number, isDescending = false): string[] {
+    const collection = this.#head.collections.get(name);
+    if (collection === undefined) return [];
+    const { rows } = keysOf(name, collection);
+    const parts = partsOutside([rows + low, rows + high], this.#head.dead);
+    const positions: string[] = [];
+    for (const part of isDescending ? parts.reverse() : parts) {
+      if (positions.length === limit) break;
+      const keys = this.#table.keys(part, limit - positions.length, isDescending);
+      for (const key of keys) positions.push(key.slice(rows.length));
+    }
+    return positions;
+  }
+
+  /** @param before What {@linkcode get} returns for this id. */
+  put(name: string, id: RowId, text: string, before: string | undefined): void {
+    const collection = this.#head.collections.get(name) ?? this.#begin(name, 0);
+    const position = sortKeyOf(id);
+    const key = keysOf(name, collection).rows + position;
+    if (text === before) return;
+    if (before === undefined) this.#revive(key);
+    this.#table.set(key, text);
+    this.growth += text.length - (before?.length ?? 0);
+    if (before !== undefined) return;
+    if (typeof id === "number") collection.last = Math.max(collection.last, Math.floor(id));
+    this.#segmentsOf(name, collection).added(position);
+  }
+
+  /** Deletes one row, and returns whether there was one. It does not read the row, which may be damaged. */
+  delete(name: string, position: string): boolean {
+    const collection = this.#head.collections.get(name);
+    const exists = this.positions(name, [position, successorOf(position)], 1).length > 0;
+    if (collection === undefined || !exists) return false;
+    this.#table.set(keysOf(name, collection).rows + position, null);
+    this.growth--;
+    this.#segmentsOf(name, collection).deleted(position);
+    return true;
+  }
+
+  /** Deletes the rows of a range, and returns their number. */
+  deleteRange(name: string, range: Interval): number {
+    const collection = this.#head.collections.get(name);
+    const [first] = this.positions(name, range, 1);
+    const [last] = this.positions(name, range, 1, true);
+    if (collection === undefined || first === undefined || last === undefined) return 0;
+    const { rows } = keysOf(name, collection);
+    const end = successorOf(last);
+    const others = [
+      this.positions(name, ["", first], 1),
+      this.positions(name, [end, endPosition], 1),
+    ];
+    if (others.flat().length === 0) {
+      this.#end(name, collection);
+      this.#begin(name, collection.last);
+      return collection.count;
+    }
+    return this.#segmentsOf(name, collection).deleteRange([first, end], (count) => {
+      this.growth -= count;
+      if (count > this.#sizes.deleted) return this.#hide([rows + first, rows + end]);
+      for (const each of this.positions(name, [first, end], count)) {
+        this.#table.set(rows + each, null);
+      }
+    });
+  }
+
+  /** Deletes all collections, also those that the code does not declare. */
+  deleteAll(): void {
+    for (const [name, collection] of this.#head.collections) this.#end(name, collection);
+  }
+
+  /** Deletes the next dead keys. */
+  purge(): void {
+    const [[low, high] = ["", ""], ...later] = this.#head.dead;
+    const keys = this.#table.keys([low, high], this.#sizes.purged);
+    for (const key of keys) this.#table.set(key, null);
+    const last = keys[this.#sizes.purged - 1];
+    this.#head.dead = last === undefined ? later : [[successorOf(last), high], ...later];
+    this.#isChanged = true;
+  }
+
+  /** Writes the head if it has changed. Call it at the end of the step, which so writes it once. */
+  finish(): void {
+    if (this.#interruption !== undefined) throw this.#interruption.error;
+    const text = this.#isChanged ? formatHead(this.#head) : this.#stored;
+    if (text !== this.#stored) this.#table.set("", this.#stored = text);
+  }
+
+  #begin(name: string, last: number): CollectionHead {
+    const collection = { life: ++this.#head.lives, count: 0, last, tail: { from: "", count: 0 } };
+    this.#head.collections.set(name, collection);
+    this.#isChanged = true;
+    return collection;
+  }
+
+  /** Deletes all keys of a collection's present life. */
+  #end(name: string, collection: CollectionHead): void {
+    const { rows, end } = keysOf(name, collection);
+    const { deleted } = this.#sizes;
+    this.#head.collections.delete(name);
+    this.#isChanged = true;
+    this.growth -= collection.count;
+    const keys = collection.count > deleted
+      ? undefined
+      : this.#table.keys([rows, end], deleted + 1);
+    if (keys === undefined || keys.length > deleted) return this.#hide([rows, end]);
+    for (const key of keys) this.#table.set(key, null);
+  }
+
+  #hide(keys: Interval): void {
+    this.#head.dead = withRange(this.#head.dead, keys);
+  }
+
+  /**
+   * Takes a key out of its dead range, if it is in one, since it gets a new row.
+   *
+   * @throws {RangeError} if the entity would have too many dead ranges.
+   */
+  #revive(key: string): void {
+    if (!hasKey(this.#head.dead, key)) return;
+    const dead = this.#head.dead.flatMap((range) =>
+      hasKey([range], key)
+        ? partsOutside(range, [[key, successorOf(key)]])
+          .filter((part) => this.#table.keys(part, 1).length > 0)
+        : [range]
+    );
+    if (dead.length > Math.max(rowLimits.deadRanges, this.#head.dead.length)) {
+      throw new RangeError(
+        "its id is in a deleted range that is still being freed. Try again later",
+      );
+    }
+    this.#head.dead = dead;
+  }
+
+  /** The segments of a collection that is about to change. */
+  #segmentsOf(name: string, head: CollectionHead): Segments {
+    this.#isChanged = true;
+    return new Segments({
+      table: this.#table,
+      prefix: keysOf(name, head).segments,
+      head,
+      size: this.#sizes.segment,
+      positions: (range, limit) => this.positions(name, range, limit),
+    });
+  }
+}

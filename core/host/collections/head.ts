@@ -1,0 +1,48 @@
+// The head of an entity that owns rows: one key that says which of its other keys count.
+
+import { readJson } from "../../data/json.ts";
+import type { Interval } from "../../store_index.ts";
+
+export interface Head {
+  /** The last life that a collection has got. */
+  lives: number;
+  /** By name. They include those that the present code does not declare. */
+  readonly collections: Map<string, CollectionHead>;
+  /** The keys that are deleted, and wait for their purge. */
+  dead: readonly Interval[];
+}
+
+export interface CollectionHead {
+  /** A part of each of its keys. A new life deletes all rows at once, and their ids can be used again at once. */
+  readonly life: number;
+  count: number;
+  /** The highest numeric id so far, or 0. */
+  last: number;
+  /** Its last segment (segments.ts), which most new rows fall into. */
+  tail: Segment;
+}
+
+/** The rows from a position up to the next segment. A position is the sort key of an id. */
+export interface Segment {
+  /** The position of its first row; "" for the first segment. So no deleted id stays in one. */
+  readonly from: string;
+  readonly count: number;
+}
+
+/** @throws {Error} if the text stands for a key that all replicas have lost. */
+export function parseHead(text: string | undefined): Head {
+  if (text === undefined) return { lives: 0, collections: new Map(), dead: [] };
+  const head = readJson(text) as Omit<Head, "collections"> & {
+    collections?: [string, CollectionHead][];
+  };
+  if (head.collections === undefined) {
+    throw new Error("The rows of the entity were damaged on all replicas, and are lost");
+  }
+  return { ...head, collections: new Map(head.collections) };
+}
+
+/** Null if the entity needs no head. */
+export function formatHead({ lives, collections, dead }: Head): string | null {
+  if (collections.size + dead.length === 0) return null;
+  return JSON.stringify({ lives, collections: [...collections], dead });
+}

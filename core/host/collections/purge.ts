@@ -1,0 +1,77 @@
+// Frees the rows that a large deletion has only hidden. It deletes them by ordinary records, so all replicas, copies and
+// backups lose the same keys, and a crash or a failover goes on where it was.
+
+import { ownerOf, purgeKeyOf, purgePrefix } from "../../contract/owned_keys.ts";
+import { unlessThrown } from "../../error.ts";
+import { boundOf, keyAfter, textOfRowKey } from "../../store.ts";
+import type { Step } from "../step.ts";
+import { type AgentData, baseOf } from "../store/overlay.ts";
+import { storedRowsOf } from "./step_rows.ts";
+
+export const purgeTimer = "ovid.purge";
+
+/** The pause between two steps, and that while the store or the group is behind. */
+const pauseMs = { usual: 1, behind: 10 };
+
+/** Whether some entity has rows to purge. */
+export const awaitsPurge = ({ hasOwned, rows }: AgentData): boolean =>
+  hasOwned && rows.keys("entity", purgePrefix, 1, boundOf(purgePrefix)).length > 0;
+
+export class Purge {
+  readonly #data: AgentData;
+  #mayHaveWork: boolean;
+  #isSet = false;
+  /** Entities take turns, so that a huge one keeps no other waiting. */
+  #from = purgePrefix;
+  /** The marks of the entities whose heads cannot be read. The next start tries them again. */
+  readonly #damaged = new Set<string>();
+  /** The agent's position after the latest step. The next one waits until that is committed. */
+  #position = 0;
+
+  constructor(data: AgentData) {
+    this.#data = data;
+    this.#mayHaveWork = data.hasOwned;
+  }
+
+  /** Whether {@linkcode arm} should be called. */
+  get isDue(): boolean {
+    return this.#mayHaveWork && !this.#isSet;
+  }
+
+  /** Call this when an entity gets a mark. */
+  wake(): void {
+    this.#mayHaveWork = true;
+  }
+
+  arm(step: Step): void {
+    this.#isSet = true;
+    step.armTimer(purgeTimer, this.#isBehind ? pauseMs.behind : pauseMs.usual);
+  }
+
+  /** The handler of {@linkcode purgeTimer}. */
+  advance(step: Step): void {
+    this.#isSet = false;
+    if (this.#isBehind) return;
+    const mark = this.#nextMark(this.#from) ?? this.#nextMark(purgePrefix);
+    if (mark === undefined) return void (this.#mayHaveWork = false);
+    this.#from = keyAfter(mark);
+    const owner = ownerOf(textOfRowKey(mark));
+    const rows = unlessThrown(() => baseOf(this.#data).reading(() => storedRowsOf(step, owner)));
+    if (rows === undefined) return void this.#damaged.add(mark);
+    rows.purge();
+    rows.finish();
+    if (!rows.hasDead) step.appendOwned([purgeKeyOf(owner), null]);
+    this.#position = this.#data.position;
+  }
+
+  #nextMark(from: string): string | undefined {
+    const { rows } = this.#data;
+    const read = () => rows.keys("entity", from, this.#damaged.size + 1, boundOf(purgePrefix));
+    return baseOf(this.#data).reading(read)?.find((mark) => !this.#damaged.has(mark));
+  }
+
+  get #isBehind(): boolean {
+    const { load, position, isArriving } = baseOf(this.#data);
+    return load >= 1 || position < this.#position || isArriving;
+  }
+}

@@ -1,0 +1,50 @@
+// The agent of the property test of rows. A request is a script of operations on the rows of one entity.
+
+import { z } from "zod";
+import { finishDefinition } from "../../../core/definitions/define.ts";
+import { defineRows } from "../../../core/definitions/rows.ts";
+
+export const collections = ["log", "tags"];
+
+/** `[METHOD, COLLECTION, ...ARGUMENTS]`, or "drop", which deletes the entity. */
+export type Operation = readonly [string, ...unknown[]];
+
+function run(operations: Operation[], ctx) {
+  return operations.map(([method, name, ...given]) =>
+    (method === "drop" ? ctx.delete() : ctx.rows[name][method](...given)) ?? null
+  );
+}
+
+/** From version 2 on, a row has one more field. */
+export function ownersOf(version = 1) {
+  const schema = z.object({ text: z.string(), ...version > 1 && { later: z.int().optional() } });
+  const script = z.object({ key: z.string(), operations: z.array(z.any()) });
+  return finishDefinition({
+    type: "owner",
+    keyedBy: "key",
+    version,
+    protocol: {
+      write: script.extend({ end: z.enum(["return", "count", "throw"]) }),
+      read: script,
+      results: z.object({ results: z.array(z.any()), serial: z.int() }),
+    },
+    requests: { write: "results" },
+    queries: { read: "results" },
+    durable: z.object({ serial: z.int().default(0) }),
+    index: ({ serial }) => ({ serial }),
+    rows: Object.fromEntries(collections.map((name) => [name, defineRows({ schema })])),
+    on: {
+      write({ durable: { serial } }, { operations, end }, ctx) {
+        const results = run(operations, ctx);
+        if (end === "throw") throw new Error("a bug in a request");
+        // The serial shows in which order concurrent requests have run.
+        if (end === "count") ctx.update({ serial: serial + 1 });
+        return { results, serial };
+      },
+      read: ({ durable: { serial } }, { operations }, ctx) => ({
+        results: run(operations, ctx),
+        serial,
+      }),
+    },
+  });
+}
