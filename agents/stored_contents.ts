@@ -13,7 +13,7 @@ import { hasRecordsToApply } from "../core/host/store/open.ts";
 import { bodyOf, nameOf } from "../core/host/work/stored_work.ts";
 import type { Compared, Contents, Suspicion } from "../core/meaning/misreading.ts";
 import { ownerOf } from "../core/meaning/owner_of.ts";
-import { stateSubject, storedTypesOf } from "../core/meaning/stored_types.ts";
+import { collectionIn, stateSubject, storedTypesOf } from "../core/meaning/stored_types.ts";
 import { convertedState, type StoredState } from "../core/schema/field_check/compare.ts";
 import { storedStateOf, unconverted } from "../core/schema/field_check/unconverted.ts";
 import { differencesOf } from "../core/schema/state/differences.ts";
@@ -24,6 +24,8 @@ import type { Run } from "../core/workflow/run.ts";
 import { loadStates } from "./field_check.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
+import { describeRow, type OwnedRow } from "../core/host/records/owned_rows.ts";
+import { storedRowOf } from "../core/schema/updates/row_schema.ts";
 
 /** The code that would read the data. */
 export interface ReadingCode {
@@ -97,7 +99,11 @@ class StoredContents implements Contents {
     return isFields(state) ? Object.keys(state).length > 0 : states.size > 0;
   }
 
-  hasOlder(version: number): boolean {
+  hasOlder(version: number, subject: string): boolean {
+    const collection = collectionIn(subject);
+    if (collection !== undefined) {
+      return this.#storedRows(collection).some(([, stored]) => stored.version < version);
+    }
     const loaded = this.#load();
     if (loaded === undefined) return lacksUpgrade(this.#attempt?.error);
     const versions = loaded.store?.hasEntities ? loaded.store.versions : undefined;
@@ -115,6 +121,8 @@ class StoredContents implements Contents {
 
   valuesOf(subject: string): Iterable<Compared> | undefined {
     if (this.#isSandboxed) return undefined;
+    const collection = collectionIn(subject);
+    if (collection !== undefined) return this.#comparedRows(collection);
     return subject === stateSubject ? this.#comparedStates() : this.#comparedWork(subject);
   }
 
@@ -123,6 +131,25 @@ class StoredContents implements Contents {
     for (const [key, stored] of this.#unconverted() ?? []) {
       const converted = unlessThrown(() => convertedState(this.#agent, stored));
       if (converted !== undefined) yield { ...converted, owner: describeOwner("entity", key) };
+    }
+  }
+
+  /** The rows of a collection that the code lacks have no differences. */
+  *#comparedRows(collection: string): Generator<Compared> {
+    const code = this.#agent.derived?.rowCodecs?.get(collection)?.code;
+    for (const [row, stored] of this.#storedRows(collection)) {
+      const converted = code === undefined
+        ? { value: stored.state, differences: [] }
+        : unlessThrown(() => convertedState(code, stored));
+      if (converted !== undefined) yield { ...converted, owner: describeRow(row) };
+    }
+  }
+
+  /** The readable rows of a collection, as they were written. */
+  *#storedRows(collection: string): Generator<readonly [OwnedRow, StoredState]> {
+    for (const row of this.#load()?.states.rows?.() ?? []) {
+      const stored = row.collection === collection && unlessThrown(() => storedRowOf(row.text()));
+      if (stored) yield [row, stored];
     }
   }
 

@@ -26,6 +26,7 @@ import type { DurableImage } from "../core/messages/envelope.ts";
 import type { AgentEntry } from "../core/grid/grid.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import * as vr from "./vr/state.ts";
+import { type OwnedRow, ownedRowsIn } from "../core/host/records/owned_rows.ts";
 
 const journalIn = ({ state }: GroupApplication): ReplicatedJournal =>
   state as unknown as ReplicatedJournal;
@@ -43,11 +44,13 @@ export interface StoredStates<Key = string | null> {
   get(key: Key): unknown;
   /** The stored JSON of a state that `get` has just returned; undefined if loading may have changed it. */
   jsonOf?(key: Key, state: unknown): string | undefined;
+  /** The rows that the entities own. */
+  rows?(): Generator<OwnedRow, void>;
 }
 
 export type CachedEntities = Pick<
   EntityCache,
-  "size" | "keys" | "peek" | "isUnwritten" | "rowOf" | "code"
+  "size" | "keys" | "allKeys" | "peek" | "isUnwritten" | "rowOf" | "code"
 >;
 
 /** Calls `read` with entities. It may call it again with those of another replica. */
@@ -61,6 +64,11 @@ export function statesIn(reading: EntityReader): StoredStates<string> {
     keys: () => entityKeysIn({ keys }),
     get: (key) => reading((entities) => entities.peek(key)),
     jsonOf: (key, state) => reading((entities) => storedJsonOf(entities, key, state)),
+    rows: () =>
+      ownedRowsIn({
+        allKeys: (from, limit) => reading((entities) => entities.allKeys(from, limit)),
+        rowOf: (key) => reading((entities) => entities.rowOf(key)),
+      }),
   };
 }
 

@@ -39,6 +39,7 @@ import type { AnswerCheck } from "./check_answers.ts";
 import type { EntityCheck } from "./check_entities.ts";
 import type { StoredData, StoredStates } from "../../agents/stored_states.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
+import { describeRow } from "../../core/host/records/owned_rows.ts";
 
 /**
  * The storage with which an agent can read its data in `journal`.
@@ -123,6 +124,7 @@ export function checkRows(instance: AgentInstance, states: StoredStates, checks:
   );
   finish(tried);
   if (data === undefined) return;
+  tryOwnedRows(data, states, describeOwner(entry.id), tell);
   // Loading the replica has not checked the entities that exist only in its log.
   replicaStore?.requireFit();
   const field = replicaStore && finish(findNaN(data.entities.changedStates));
@@ -199,6 +201,28 @@ function* tryEntities(
   if (data !== undefined && count !== states.size) {
     throw storeError(data.store.name, `it has ${count} entities, expected ${states.size}`);
   }
+}
+
+/** @throws {Error} after the last row, if the code cannot read some. */
+function tryOwnedRows(data: KeyedData, states: StoredStates, agent: string, tell: Tell): void {
+  const codecs = data.entities.code.definition.derived?.rowCodecs;
+  let count = 0;
+  let failures = 0;
+  let first = "";
+  for (const row of states.rows?.() ?? []) {
+    count++;
+    tell(() => `tried ${count} rows of ${agent}`);
+    try {
+      const text = row.text();
+      codecs?.get(row.collection)?.decode(text);
+    } catch (error) {
+      if (failures++ === 0) first = `${describeRow(row)}: ${messageOf(error)}`;
+    }
+  }
+  if (failures === 0) return;
+  throw new Error(
+    `Cannot read ${failures} of ${count} rows of agent ${agent}. The first is ${first}`,
+  );
 }
 
 /** False for a row that the present code has written while it loaded the journal. */

@@ -1,7 +1,7 @@
 // The keys under which a store has the rows that entities own. They share the table of the entities, so flushes, replicas,
 // copies and backups carry them unchanged. OWNER and ID are sort keys (../data/sort_key.ts). After a common prefix:
 //
-//   OWNER                   the entity's head: see ../host/collections/head.ts
+//   OWNER                   the entity's head: see ../host/records/owned_head.ts
 //   OWNER NAME LIFE ID      a row of the collection NAME
 //   OWNER NAME LIFE#ID      the count of its rows from this id on: see ../host/collections/segments.ts
 //   !OWNER                  marks an entity that has rows to purge

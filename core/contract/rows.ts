@@ -1,6 +1,33 @@
 // The rows that an entity owns, as its handlers see them.
 
-import type { Fields } from "../data/data.ts";
+import type { Infer, InferInput, Schema } from "../schema/schema.ts";
+
+/** One collection in an agent's `rows`. */
+export interface RowsDefinition {
+  /** The schema of a row, which is an object. */
+  readonly schema: Schema<unknown>;
+  /** The steps that convert a stored row, by the agent's `version`, as `upgrade` does for the state. */
+  // deno-lint-ignore no-explicit-any -- An old row has no type in the present code.
+  readonly upgrade?: { readonly [version: number]: (old: any) => object };
+}
+
+/** @internal */
+export type RowsDefinitions = { readonly [name: string]: RowsDefinition };
+
+/**
+ * What `rows` adds to a handler's context.
+ *
+ * @internal
+ */
+export type RowsContext<Rows extends RowsDefinitions> = [keyof Rows] extends [never] ? unknown : {
+  /** The collections of the handler's entity. */
+  readonly rows: {
+    readonly [Name in keyof Rows]: RowCollection<
+      Infer<Rows[Name]["schema"]>,
+      InferInput<Rows[Name]["schema"]>
+    >;
+  };
+};
 
 /** Numbers sort before strings. */
 export type RowId = number | string;
@@ -32,17 +59,6 @@ export interface RowCollection<Row, Given = Row> {
   /** The rows in the order of their ids. */
   list(options?: RowListOptions): { readonly id: RowId; readonly row: Row }[];
   count(): number;
-}
-
-/** Converts the rows of one collection to and from the text that a store has. */
-export interface RowCodec {
-  /** @throws {TypeError} if the row does not fit the schema. */
-  decode(text: string): Fields;
-  /**
-   * @param before The text of the row that it replaces.
-   * @throws {TypeError} if the schema refuses the row, or would lose a part of it.
-   */
-  encode(row: unknown, before: string | undefined): string;
 }
 
 export const rowLimits = {

@@ -29,6 +29,7 @@ const agentOptions: OptionTable<Agent> = {
   requests: true,
   queries: true,
   keyedBy: true,
+  rows: true,
   index: true,
   sortable: true,
   search: true,
@@ -58,15 +59,11 @@ const agentOptions: OptionTable<Agent> = {
 const workflowFields = { ...agentOptions, input: true, output: true };
 const serviceFields = { ...agentOptions, expand: true };
 
-/** No error suggests `rows` while `defineRows` is not exported. */
-const ownerFields = { ...agentOptions, rows: true };
-
 /** Describes the first unknown option of a definition; undefined if it has none. */
 export function validateAgentOptions(definition: AgentDefinition): string | undefined {
   const given = Object.fromEntries(
     Object.entries(definition).filter(([, value]) => !isOwnPart(value)),
   );
   if ("expand" in given) return validateOptions(given, serviceFields);
-  if ("rows" in given && !isWorkflow(definition)) return validateOptions(given, ownerFields);
   return validateOptions(given, isWorkflow(definition) ? workflowFields : agentOptions);
 }

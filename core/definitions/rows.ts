@@ -2,55 +2,53 @@
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import { withDerived } from "../contract/own_parts.ts";
+import type { RowsDefinition } from "../contract/rows.ts";
 import { fieldsOf, isObject } from "../data/record.ts";
-import type { Schema } from "../schema/schema.ts";
 import { RowSchema } from "../schema/updates/row_schema.ts";
-
-/** One entry of `rows`. */
-export interface RowsDefinition {
-  readonly schema: Schema<unknown>;
-}
-
-// deno-lint-ignore ovid/pure -- It only recognizes the results of defineRows.
-const defined = new WeakSet<object>();
-
-/** Declares a collection of rows. `mod.ts` does not export it until lists, dumps and the rules of deploys cover rows. */
-export function defineRows({ schema }: RowsDefinition): RowsDefinition {
-  if (!("~standard" in fieldsOf(schema))) {
-    throw new TypeError(
-      "Cannot define rows: schema is not a schema, such as z.object({ text: z.string() })",
-    );
-  }
-  const rows = Object.freeze({ schema });
-  defined.add(rows);
-  return rows;
-}
+import { updateParts } from "../schema/updates/updates.ts";
+import { validateOptions } from "../text/option_table.ts";
+import { pureParts } from "./pure_parts.ts";
+import { upgradeParts, validateUpgrade } from "./upgrade_steps.ts";
 
 /** Describes what is wrong with `rows`; undefined if nothing is. */
 export function validateRows(
-  { rows, keyedBy, durable, derived }: AgentDefinition,
+  definition: AgentDefinition,
+  isSchema: (value: unknown) => boolean,
 ): string | undefined {
+  const { rows, keyedBy, durable, derived } = definition;
   if (rows === undefined) return undefined;
   if (keyedBy === undefined) return "rows needs keyedBy";
-  if (typeof durable === "function" && !("~standard" in durable) && !derived?.schema) {
+  if (!isSchema(durable) && derived?.schema === undefined) {
     return "rows needs a schema in durable. For entities without fields, write durable: z.object({})";
   }
   if (!isObject(rows)) return "rows is not an object of collections";
-  for (const [name, each] of Object.entries(rows)) {
+  for (const [name, collection] of Object.entries(rows)) {
     if (!/^[a-z]\w{0,63}$/i.test(name)) {
       return `rows names ${
         JSON.stringify(name)
       }, expected a letter and up to 63 more letters, digits or _`;
     }
-    if (!defined.has(each)) return `rows.${name} is not a result of defineRows`;
+    if (!isSchema(fieldsOf(collection).schema)) {
+      return `rows.${name} needs the schema of a row, as in ${name}: { schema: z.object({ text: z.string() }) }`;
+    }
+    const problem = validateOptions(collection, { schema: true, upgrade: true }) ??
+      validateUpgrade(standInFor(definition, collection));
+    if (problem !== undefined) return `rows.${name}: ${problem}`;
   }
 }
 
+/** An agent whose state is one row. It never runs, but converts a row by the rules for a state. */
+const standInFor = ({ type, version }: AgentDefinition, { upgrade }: RowsDefinition) =>
+  ({ type, version, upgrade }) as unknown as AgentDefinition;
+
 export function rowsParts(definition: AgentDefinition): Partial<AgentDefinition> {
-  const { rows, version } = definition;
-  if (rows === undefined) return {};
-  const codecs = Object.entries(rows).map(([name, { schema }]) =>
-    [name, new RowSchema(schema, version)] as const
-  );
+  if (definition.rows === undefined) return {};
+  const codecs = Object.entries(definition.rows).map(([name, collection]) => {
+    const standIn = standInFor(definition, collection);
+    Object.assign(standIn, upgradeParts(standIn));
+    Object.assign(standIn, pureParts(standIn));
+    Object.assign(standIn, updateParts(standIn, collection.schema));
+    return [name, new RowSchema(collection.schema, standIn)] as const;
+  });
   return withDerived(definition, { rowCodecs: new Map(codecs) });
 }

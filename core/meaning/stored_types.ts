@@ -11,9 +11,22 @@ import type { ValueType } from "../schema/state/value_type.ts";
 /** The subject of the durable state. */
 export const stateSubject = "state";
 
+const rowsStart = "rows ";
+
+/** The subject of the rows of a collection. */
+export const rowsSubject = (collection: string): string => rowsStart + collection;
+
+/** The reverse of {@linkcode rowsSubject}; undefined for any other subject. */
+export const collectionIn = (subject: string): string | undefined =>
+  subject.startsWith(rowsStart) ? subject.slice(rowsStart.length) : undefined;
+
+/** Whether steps of `upgrade` convert a subject. None converts pending work. */
+export const hasSteps = (subject: string): boolean =>
+  subject === stateSubject || collectionIn(subject) !== undefined;
+
 /**
- * The types by subject: the state, `activity NAME` for an input, `result NAME`, `question NAME`, and what the runs of
- * a workflow receive. A state is stored as its schema gives it, and all else as its schema takes it.
+ * The types by subject: the state, `rows NAME`, `activity NAME` for an input, `result NAME`, `question NAME`, and what the runs of
+ * a workflow receive. A state or a row is stored as its schema gives it, and all else as its schema takes it.
  */
 export function storedTypesOf(definition: AgentDefinition): Map<string, ValueType> {
   const { activities = {}, derived: { schema, received = [] } = {} } = definition;
@@ -27,6 +40,9 @@ export function storedTypesOf(definition: AgentDefinition): Map<string, ValueTyp
     schemas.set(`question ${name}`, protocol[type]);
   }
   const types = new Map(schema && [[stateSubject, typeOf(schema)]]);
+  for (const [name, each] of Object.entries(definition.rows ?? {})) {
+    types.set(rowsSubject(name), typeOf(each.schema));
+  }
   for (const [subject, each] of schemas) if (each) types.set(subject, typeOf(each, "input"));
   return types;
 }

@@ -51,6 +51,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "import cron": using("gobby, job as sendReports"),
     "": using("job as sendNextReport"),
   },
+  "docs/services/rows.md": { "version": inAgent(durable("")) },
   "docs/reference/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
     "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),

@@ -9,6 +9,8 @@ import type { DumpedAgent } from "./agent.ts";
 import type { Places } from "./places.ts";
 import { statesAt } from "./states.ts";
 import type { StoredStates } from "../../../agents/stored_states.ts";
+import { describeRow, type OwnedRow } from "../../../core/host/records/owned_rows.ts";
+import { storedRowOf } from "../../../core/schema/updates/row_schema.ts";
 
 export interface DumpOptions {
   /** Is told of each entity or shard that the dump lacks. */
@@ -18,7 +20,10 @@ export interface DumpOptions {
   readonly onProgress?: OnProgress | undefined;
 }
 
-/** Yields `{"key":…,"state":…}` for each entity, or undefined in place of one that cannot be read. */
+/**
+ * Yields `{"key":…,"state":…}` for each entity of a shard, and then `{"key":…,"rows":…,"id":…,"row":…}` for each of
+ * their rows. Undefined stands for one that cannot be read.
+ */
 export function* dumpLines(
   agent: DumpedAgent,
   { single, groups }: Places,
@@ -46,6 +51,12 @@ export function* dumpLines(
         tell(progress);
       }
       if (hasTold) options.onProgress?.(progress());
+      let rowCount = 0;
+      for (const row of states.rows?.() ?? []) {
+        yield lineOfRow(agent, row, options);
+        rowCount++;
+        tell(() => `dumped ${rowCount} rows of ${name}`);
+      }
       if (count !== states.size) {
         throw new Error(`its store has ${count} entities, expected ${states.size}`);
       }
@@ -73,6 +84,28 @@ function lineOf(
     return `{"key":${quoted},"state":${states.jsonOf?.(key, state) ?? encodeState(state)}}`;
   } catch (error) {
     onMissing(`Cannot read ${what}: ${messageOf(error)}`);
+  }
+}
+
+/** A row that the code lacks a collection for, or cannot read, is written as it is stored. */
+function lineOfRow(
+  { definition }: DumpedAgent,
+  row: OwnedRow,
+  { onMissing, onMisfit }: DumpOptions,
+): string | undefined {
+  const { owner, collection, id } = row;
+  try {
+    const text = row.text();
+    let value: unknown;
+    try {
+      value = definition.derived?.rowCodecs?.get(collection)?.decode(text);
+    } catch (error) {
+      onMisfit(`${describeRow(row)} does not fit its schema: ${messageOf(error)}`);
+    }
+    const place = JSON.stringify({ key: owner, rows: collection, id }).slice(0, -1);
+    return `${place},"row":${encodeState(value ?? storedRowOf(text).state)}}`;
+  } catch (error) {
+    onMissing(`Cannot read ${describeRow(row)}: ${messageOf(error)}`);
   }
 }
 

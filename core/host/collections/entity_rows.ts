@@ -4,8 +4,8 @@
 import { type RowId, rowLimits } from "../../contract/rows.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
 import type { Interval } from "../../store_index.ts";
-import { type CollectionHead, formatHead, type Head, parseHead } from "./head.ts";
-import { hasKey, partsOutside, successorOf, withRange } from "./key_ranges.ts";
+import { type CollectionHead, formatHead, type Head, parseHead } from "../records/owned_head.ts";
+import { hasKey, partsOutside, successorOf, withRange } from "../records/key_ranges.ts";
 import type { OwnedTable } from "./owned_table.ts";
 import { endPosition, Segments } from "./segments.ts";
 import type { RowSizes } from "../store/rules.ts";

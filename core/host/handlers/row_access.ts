@@ -2,7 +2,6 @@
 // objects, so a handler that changes one changes nothing that is stored.
 
 import {
-  type RowCodec,
   type RowCollection,
   type RowId,
   rowLimits,
@@ -19,6 +18,7 @@ import { allPositions, type EntityRows } from "../collections/entity_rows.ts";
 import { rowsOfStep } from "../collections/step_rows.ts";
 import { dataOf, type Step } from "../step.ts";
 import { type EffectTracker, trackEffects } from "./effect_tracker.ts";
+import type { RowCodec } from "../../contract/definition.ts";
 
 interface RowStep extends Step {
   readonly tracker: EffectTracker;

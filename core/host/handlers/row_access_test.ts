@@ -1,12 +1,11 @@
-import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { mail, makeHost } from "../../../tests/rigs/hosts.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { ownedPrefix } from "../../contract/owned_keys.ts";
 import { leastFormatFor } from "../../contract/stored_format.ts";
 import { requestField } from "../../contract/tags.ts";
-import { finishDefinition } from "../../definitions/define.ts";
-import { defineRows } from "../../definitions/rows.ts";
+import { defineAgent } from "../../definitions/define.ts";
 import { MapStores } from "../store/map_store.ts";
 import { storeLimits } from "../store/rules.ts";
 
@@ -18,14 +17,14 @@ let act;
 function channelOf(schema = message, more = {}) {
   const run = (_state, _message, ctx) => ({ result: act(ctx.rows.messages, ctx) ?? null });
   const keyed = z.object({ key: z.string() });
-  return finishDefinition({
+  return defineAgent({
     type: "channel",
     keyedBy: "key",
     protocol: { write: keyed, read: keyed, done: z.object({ result: z.any() }) },
     requests: { write: "done" },
     queries: { read: "done" },
     durable: z.object({}),
-    rows: { messages: defineRows({ schema }) },
+    rows: { messages: { schema } },
     on: { write: run, read: run },
     ...more,
   });
@@ -161,15 +160,4 @@ Deno.test("a query waits for the sync of its entity's rows", () => {
 
 Deno.test("a group takes up format 9 before an agent with rows runs", () => {
   assertEquals(leastFormatFor(channelOf()), 9);
-});
-
-Deno.test("defineAgent() says what is wrong with rows", () => {
-  const mistakes = {
-    "rows needs keyedBy": { keyedBy: undefined },
-    "rows.messages is not a result of defineRows": { rows: { messages: message } },
-    'rows names "a b", expected a letter': { rows: { "a b": defineRows({ schema: message }) } },
-  };
-  for (const [why, more] of Object.entries(mistakes)) {
-    assertThrows(() => channelOf(message, more), TypeError, why);
-  }
 });

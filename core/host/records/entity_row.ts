@@ -131,6 +131,10 @@ export function plainStateIn(text: string, version: number): string | undefined 
 export const versionOfRow = (text: string): number =>
   Number.parseInt(text.slice(versionStart.length, versionStart.length + 16));
 
+/** The version of the code that has written an owned row; Infinity for any other owned key. */
+export const versionOfOwned = (text: string | null): number =>
+  text?.startsWith(versionStart) ? versionOfRow(text) : Infinity;
+
 /** Reads the digest from a row's text; 0 if the row is missing or has no digest. */
 export const digestOfRow = (text: string | null | undefined): number =>
   Number(/^\{"version":\d+,"digest":(\d+)/.exec(text ?? "")?.[1] ?? 0);

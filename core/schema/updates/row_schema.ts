@@ -1,8 +1,16 @@
 // What the schema of a collection says about its rows. They follow the rules of a state: what a handler gives is stored
 // or refused, a stored value never passes through the schema again, and a field that only newer code knows stays.
 
-import type { RowCodec } from "../../contract/rows.ts";
-import { copyData, decodeData, encodePart, type Fields, isFields } from "../../data/data.ts";
+import type { AgentDefinition, RowCodec } from "../../contract/definition.ts";
+import { needsStep } from "../../contract/needs_step.ts";
+import {
+  copyData,
+  type Data,
+  decodeData,
+  encodePart,
+  type Fields,
+  isFields,
+} from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { Sharing } from "../../data/sharing.ts";
@@ -10,33 +18,50 @@ import type { Schema } from "../schema.ts";
 import { describeMisfit, differencesOf, fillDefaults, isMisfit } from "../state/differences.ts";
 import { type Fit, quickFitOf } from "../state/quick_fit.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
+import { unlessThrown } from "../../error.ts";
 
 export class RowSchema implements RowCodec {
+  readonly code: AgentDefinition;
   readonly #schema: StateSchema;
   readonly #fits: Fit;
-  readonly #version: number;
 
-  /** @param version That of the agent. */
-  constructor(schema: Schema<unknown>, version: number) {
+  constructor(schema: Schema<unknown>, code: AgentDefinition) {
+    this.code = code;
     this.#schema = new StateSchema(schema, "row");
     this.#fits = quickFitOf(this.#schema.type);
-    this.#version = version;
   }
 
   decode(text: string): Fields {
-    return this.#completed(stateIn(text));
+    return this.#completed(this.#converted(text));
+  }
+
+  upgraded(text: string): string {
+    return this.#format(this.decode(text));
   }
 
   encode(row: unknown, before: string | undefined): string {
     if (!isFields(row)) throw new TypeError("it takes an object with the fields of the row");
     const { defaults, type } = this.#schema;
-    const old = before === undefined ? copyData(defaults) : stateIn(before);
+    // A row that cannot be read can still be replaced.
+    const stored = before === undefined ? undefined : unlessThrown(() => this.#converted(before));
+    const old = stored ?? copyData(defaults);
     const isClosed = type.kind === "object" && typeof type.rest === "string";
     const cleared: Fields = {};
     for (const name in old) if (!isClosed || type.fields.has(name)) cleared[name] = undefined;
     const changes = this.#schema.changesOf(old, { ...cleared, ...row });
     const state = filterFields({ ...old, ...changes }, (_, value) => value !== undefined);
-    return encodePart({ version: this.#version, state: this.#completed(state) }, 0, new Sharing());
+    return this.#format(this.#completed(state));
+  }
+
+  #format(state: Fields): string {
+    return encodePart({ version: this.code.version, state }, 0, new Sharing());
+  }
+
+  #converted(text: string): Fields {
+    const { code } = this;
+    const { state, version } = storedRowOf(text);
+    if (!needsStep(code, version)) return state;
+    return code.derived?.updates?.finish(code.upgrade?.(state as Data, version)) as Fields;
   }
 
   /** Fills in the defaults that a row lacks. */
@@ -50,8 +75,9 @@ export class RowSchema implements RowCodec {
   }
 }
 
-function stateIn(text: string): Fields {
-  const { state } = fieldsOf(text.includes('{"$') ? decodeData(text) : readJson(text));
+/** A row as the code of its version has written it. */
+export function storedRowOf(text: string): { readonly state: Fields; readonly version: number } {
+  const { state, version } = fieldsOf(text.includes('{"$') ? decodeData(text) : readJson(text));
   if (!isFields(state)) throw new TypeError("it was damaged on all replicas, and is lost");
-  return state;
+  return { state, version: Number(version) };
 }

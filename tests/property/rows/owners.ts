@@ -1,8 +1,7 @@
 // The agent of the property test of rows. A request is a script of operations on the rows of one entity.
 
 import { z } from "zod";
-import { finishDefinition } from "../../../core/definitions/define.ts";
-import { defineRows } from "../../../core/definitions/rows.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
 
 export const collections = ["log", "tags"];
 
@@ -19,7 +18,7 @@ function run(operations: Operation[], ctx) {
 export function ownersOf(version = 1) {
   const schema = z.object({ text: z.string(), ...version > 1 && { later: z.int().optional() } });
   const script = z.object({ key: z.string(), operations: z.array(z.any()) });
-  return finishDefinition({
+  return defineAgent({
     type: "owner",
     keyedBy: "key",
     version,
@@ -32,7 +31,7 @@ export function ownersOf(version = 1) {
     queries: { read: "results" },
     durable: z.object({ serial: z.int().default(0) }),
     index: ({ serial }) => ({ serial }),
-    rows: Object.fromEntries(collections.map((name) => [name, defineRows({ schema })])),
+    rows: Object.fromEntries(collections.map((name) => [name, { schema }])),
     on: {
       write({ durable: { serial } }, { operations, end }, ctx) {
         const results = run(operations, ctx);

@@ -18,7 +18,7 @@ export interface CollectionHead {
   count: number;
   /** The highest numeric id so far, or 0. */
   last: number;
-  /** Its last segment (segments.ts), which most new rows fall into. */
+  /** Its last segment (../collections/segments.ts), which most new rows fall into. */
   tail: Segment;
 }
 

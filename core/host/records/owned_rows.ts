@@ -1,0 +1,72 @@
+// Reads the rows of all entities from a store in the order of their keys, for a dump, a check or an upgrade.
+
+import { headKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
+import type { RowId } from "../../contract/rows.ts";
+import { valueOfSortKey } from "../../data/sort_key.ts";
+import { keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { type Head, parseHead } from "./owned_head.ts";
+import { hasKey } from "./key_ranges.ts";
+
+/** The table of the entities. */
+export interface OwnedSource {
+  /** As `EntityCache.allKeys`. */
+  allKeys(from: string, limit: number): string[];
+  rowOf(key: string): string | undefined;
+}
+
+export interface OwnedRow {
+  /** The key of its entity. */
+  readonly owner: string;
+  readonly collection: string;
+  readonly id: RowId;
+  /** @throws {Error} if the row is damaged. */
+  text(): string;
+}
+
+const keysAtOnce = 256;
+
+/** Tells rows from the other keys that entities own, and from the rows that wait for their purge. */
+export class RowFinder {
+  readonly #source: OwnedSource;
+  /** That of the last key. */
+  #head: { readonly key: string; readonly head: Head } | undefined;
+
+  /** @param source No step may change it while the finder is in use. */
+  constructor(source: OwnedSource) {
+    this.#source = source;
+  }
+
+  /** @throws {Error} if the head of its entity is damaged. */
+  rowAt(key: string): OwnedRow | undefined {
+    const end = key.indexOf(" ") + 1;
+    const headKey = key.slice(0, end);
+    const own = key.slice(end);
+    const [, collection, position] = /^(\w+) \d+ (.+ )$/.exec(own) ?? [];
+    if (collection === undefined || position === undefined) return undefined;
+    if (this.#head?.key !== headKey) {
+      this.#head = { key: headKey, head: parseHead(this.#source.rowOf(headKey)) };
+    }
+    if (hasKey(this.#head.head.dead, own)) return undefined;
+    const id = valueOfSortKey(position) as RowId;
+    return { owner: ownerOf(key), collection, id, text: () => this.#source.rowOf(key) ?? "" };
+  }
+}
+
+/** All rows that exist, or those of one entity. */
+export function* ownedRowsIn(source: OwnedSource, owner?: string): Generator<OwnedRow, void> {
+  const finder = new RowFinder(source);
+  const prefix = rowKeyOf(owner === undefined ? ownedPrefix : headKeyOf(owner));
+  for (let from = prefix;;) {
+    const keys = source.allKeys(from, keysAtOnce);
+    for (const rowKey of keys) {
+      if (!rowKey.startsWith(prefix)) return;
+      const row = finder.rowAt(textOfRowKey(rowKey));
+      if (row !== undefined) yield row;
+      from = keyAfter(rowKey);
+    }
+    if (keys.length < keysAtOnce) return;
+  }
+}
+
+export const describeRow = ({ owner, collection, id }: OwnedRow): string =>
+  `row ${JSON.stringify(id)} of ${collection} of entity ${JSON.stringify(owner)}`;
