@@ -73,7 +73,7 @@ Deno.test("a start refuses a store that does not go with its journal", () => {
   assertStringIncludes(refusal({ position: position - 1 }), "is older than the journal");
   assertStringIncludes(refusal({ position: position + 1 }), "is newer than the journal");
   assertStringIncludes(refusal({ name: "other" }), 'it is a copy of "other"');
-  assertStringIncludes(refusal({ format: 4 }), "A newer version of Ovid wrote it");
+  assertStringIncludes(refusal({ format: 5 }), "A newer version of Ovid wrote it");
   assertStringIncludes(refusal(null), "it is empty");
 });
 
