@@ -28,6 +28,7 @@ const parts = {
   asks: { save: "ok" },
   routes: ["next"],
   durable: z.object({ owner: z.string().default("") }),
+  rows: { lines: { schema: z.object({}) } },
   index: ({ owner }) => ({ owner }),
   on: { save: (_, __, ctx) => ctx.answer({ type: "ok" }) },
 };
@@ -106,6 +107,7 @@ const calls: Record<string, () => unknown> = {
   makeVrReplica: () => agents.makeVrReplica(stray),
   makePaxosMember: () => agents.makePaxosMember(stray),
   "Context.ask": inHandler((ctx) => ctx.ask("next", save, stray)),
+  "RowCollection.list": inHandler((ctx) => ctx.rows.lines.list(stray)),
   "Context.askTo": inHandler((ctx) => ctx.askTo("web", save, stray)),
   "Flow.signal": inRun((flow) => flow.signal("go", stray)),
   "Flow.ask": inRun((flow) => flow.ask("next", save, stray)),

@@ -19,6 +19,7 @@ import { rowsOfStep } from "../collections/step_rows.ts";
 import { dataOf, type Step } from "../step.ts";
 import { type EffectTracker, trackEffects } from "./effect_tracker.ts";
 import type { RowCodec } from "../../contract/definition.ts";
+import { type OptionTable, validateOptions } from "../../text/option_table.ts";
 
 interface RowStep extends Step {
   readonly tracker: EffectTracker;
@@ -27,7 +28,8 @@ interface RowStep extends Step {
   requireWritable(act: string): void;
 }
 
-const boundNames = ["gt", "gte", "lt", "lte"];
+const rangeOptions: OptionTable<RowRange> = { gt: true, gte: true, lt: true, lte: true };
+const listOptions: OptionTable<RowListOptions> = { ...rangeOptions, order: true, limit: true };
 
 export class RowAccess implements RowCollection<Fields, unknown> {
   readonly tracker: EffectTracker;
@@ -68,7 +70,7 @@ export class RowAccess implements RowCollection<Fields, unknown> {
       "delete from",
       (rows) =>
         isFields(which)
-          ? rows.deleteRange(this.#name, rangeOf(which, boundNames, true))
+          ? rows.deleteRange(this.#name, rangeOf(which, rangeOptions))
           : Number(rows.delete(this.#name, this.#touch(positionOf(which)))),
     );
   }
@@ -79,7 +81,7 @@ export class RowAccess implements RowCollection<Fields, unknown> {
 
   list(options: RowListOptions = {}): { id: RowId; row: Fields }[] {
     return this.#read("list", (rows) => {
-      const range = rangeOf(options, [...boundNames, "order", "limit"], false);
+      const range = rangeOf(options, listOptions);
       const { order = "asc", limit = 100 } = options;
       if (order !== "asc" && order !== "desc") {
         throw new TypeError(`order is ${JSON.stringify(order)}, expected "asc" or "desc"`);
@@ -166,16 +168,15 @@ function positionOf(id: unknown): string {
   throw new TypeError(`the id is ${kindName(id)}, expected a number or a string`);
 }
 
-/** @param isStrict Whether to refuse a bound that is undefined, which would widen a deletion by mistake. */
-function rangeOf(options: RowRange, names: readonly string[], isStrict: boolean): Interval {
+/** Only a list takes a bound that is undefined, since that would widen a deletion by mistake. */
+function rangeOf(options: RowRange, known: typeof rangeOptions): Interval {
+  const problem = validateOptions(options, known);
+  if (problem !== undefined) throw new TypeError(problem);
   let [low, high] = allPositions;
   for (const [name, id] of Object.entries(options)) {
-    if (!names.includes(name)) {
-      throw new TypeError(
-        `there is no option ${JSON.stringify(name)}, expected ${names.join(", ")}`,
-      );
+    if (name === "order" || name === "limit" || (id === undefined && known === listOptions)) {
+      continue;
     }
-    if (!boundNames.includes(name) || (id === undefined && !isStrict)) continue;
     const position = positionOf(id);
     const bound = name === "gt" || name === "lte" ? endOf(position) : position;
     if (name.startsWith("gt")) low = bound > low ? bound : low;

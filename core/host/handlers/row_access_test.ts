@@ -68,8 +68,9 @@ Deno.test("rows refuse what they cannot store, and name the collection", () => {
     [(rows) => rows.delete({ lt: undefined }), /the id is undefined/],
     [
       (rows) => rows.delete({ before: 3 }),
-      /there is no option "before", expected gt, gte, lt, lte/,
+      /unknown option "before"/,
     ],
+    [(rows) => rows.delete({ before: undefined }), /Cannot delete from messages/],
     [(rows) => rows.list({ limit: 1001 }), /limit is 1001, expected 1 to 1000/],
     [(rows) => rows.list({ order: "down" }), /order is "down", expected "asc" or "desc"/],
     [(rows) => Array.from({ length: 1001 }, (_, id) => rows.get(id)), /at most 1000 rows/],
