@@ -34,7 +34,7 @@ export class Queue<T> {
   }
 
   shift(): T | undefined {
-    if (this.size === 0) return undefined;
+    if (this.#head === this.#items.length) return undefined;
     this.#shifted++;
     // The usual case is a single item. `pop` keeps the array's capacity, while setting its length
     // to 0 would free it.

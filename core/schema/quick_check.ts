@@ -18,20 +18,18 @@ import { describeMismatch, type Schema, validate, type Validation } from "./sche
 export type QuickCheck = (value: unknown) => boolean;
 
 /** The passes that have been compiled for one schema. Null if the schema has none of that kind. */
-type Passes = { [Kind in PassKind]?: Pass | null } & { fits?: QuickCheck };
+type Passes = { [Kind in PassKind]?: Pass | null };
 
 // deno-lint-ignore ovid/pure -- Schemas never change, so this cache cannot influence a result.
 const compiled = new WeakMap<Schema<unknown>, Passes>();
 
-function passesOf(schema: Schema<unknown>): Passes {
+// deno-lint-ignore ovid/pure -- As above.
+const checks = new WeakMap<Schema<unknown>, QuickCheck>();
+
+function passOf(schema: Schema<unknown>, kind: PassKind): Pass | null {
   // Clients run this on Node 20, which lacks `getOrInsert`.
   let passes = compiled.get(schema);
   if (passes === undefined) compiled.set(schema, passes = {});
-  return passes;
-}
-
-function passOf(schema: Schema<unknown>, kind: PassKind): Pass | null {
-  const passes = passesOf(schema);
   const known = passes[kind];
   return known === undefined ? passes[kind] = compile(schema, kind) : known;
 }
@@ -50,15 +48,15 @@ const newReport = (): PassReport => ({ length: 0, hasTrimmed: false, isUnsure: f
 
 /** The quick check of a schema. It accepts nothing unless the schema is Ovid's, or a plain one of zod's. */
 export function quickCheck(schema: Schema<unknown>): QuickCheck {
-  return passesOf(schema).fits ??= makeCheck(schema);
+  let check = checks.get(schema);
+  if (check === undefined) checks.set(schema, check = makeCheck(schema));
+  return check;
 }
 
 function makeCheck(schema: Schema<unknown>): QuickCheck {
   const make = fieldsOf(schema)["~quickCheck"];
   if (typeof make === "function") return make();
-  const pass = passOf(schema, "check");
-  if (pass === null) return () => false;
-  return Object.assign((value: unknown) => pass(value) !== misfit, { isBounded: pass.isBounded });
+  return compile(schema, "check") as QuickCheck | null ?? (() => false);
 }
 
 /** Gives a schema of Ovid's own a quick check, which is made on first use. */
@@ -76,7 +74,7 @@ export type ExactCheck = (value: unknown, spared?: readonly string[]) => boolean
 export function exactCheck(schema: Schema<unknown>): ExactCheck | undefined {
   const pass = passOf(schema, "exact");
   if (pass === null) return undefined;
-  return (value, spared) => pass(value, newReport(), 0, spared) !== misfit;
+  return (value, spared) => pass(value, newReport(), 0, spared) === true;
 }
 
 /** Like `validate`, with the same result, for a value that is known to be JSON. */

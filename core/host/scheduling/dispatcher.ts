@@ -63,6 +63,8 @@ export class Dispatcher {
   reads = 0;
   /** The agent whose handler runs, or ran last. */
   actingAgent: AgentInstance | undefined;
+  /** Whether an agent of this host has ever taken previews. Other hosts need not look for batches. */
+  hasPreviews = false;
   readonly #agents = new Map<AgentId, Hosted>();
   /** The agents whose pending work may have changed since the last {@linkcode settle}. */
   readonly #unsettled = new Set<RecordingContext>();
@@ -92,6 +94,7 @@ export class Dispatcher {
   add(instance: AgentInstance): RecordingContext {
     const context = new RecordingContext(instance, this.#effects, this.#queue);
     const priority = priorityOf(instance.definition);
+    this.hasPreviews ||= instance.definition.system?.preview !== undefined;
     this.#agents.set(context.self, {
       context,
       priority,

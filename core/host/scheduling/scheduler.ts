@@ -140,7 +140,8 @@ export class Scheduler {
       } else if (ready.size > 0) this.#deliverSynced();
       // Without a budget, a backlog goes first, since the queue may never be empty.
       else if (budget !== undefined || !this.#continueTurn(undefined)) {
-        if (this.#previews.isDue && this.#runsQueueNow && this.#previews.show()) break;
+        const isDue = dispatcher.hasPreviews && this.#previews.isDue;
+        if (isDue && this.#runsQueueNow && this.#previews.show()) break;
         const item = queue.shift();
         if (item === undefined) {
           if (budget === undefined || !this.#continueTurn(budget)) break;

@@ -21,7 +21,7 @@ import { passesOn, tagsOf, Unsupported, zodOf, type ZodSchema } from "./zod_sche
 /**
  * What a pass makes of a value that fits:
  *
- * - `check`: the value itself. It takes only plain schemas, which have no default, no format and nothing that changes a
+ * - `check`: true, and false in place of `misfit`. It takes only plain schemas, which have no default, no format and nothing that changes a
  *   value. A record that it accepts is applied as it was stored, and any other as zod parses it. So if it accepted more
  *   or less, stored records would change their meaning.
  * - `exact`: like `check`, and it gives up at an unknown field.
@@ -83,7 +83,7 @@ const isNoObject = `typeof v !== "object" || v === null || Array.isArray(v)`;
  */
 class Compiler {
   readonly #kind: PassKind;
-  /** Whether the pass returns its value as it is. */
+  /** Whether the pass only says if its value fits. */
   readonly #isCheck: boolean;
   /** The statement that gives up. Any option of a union will do for `check`, so it need not tell a doubt from a misfit. */
   readonly #giveUp: string;
@@ -108,8 +108,8 @@ class Compiler {
     // The author's code may throw; zod decides what that means.
     const pass = `(v, report, depth, spared) => { try { ${body} } catch { return misfit; } }`;
     const source = `"use strict"; ${this.#sources.join("\n")} return ${pass};`;
-    const make = new Function("c", ...Object.keys(runtime), source);
-    const made = make(this.#constants, ...Object.values(runtime));
+    const names = { ...runtime, c: this.#constants, ...this.#isCheck && { misfit: false } };
+    const made = new Function(...Object.keys(names), source)(...Object.values(names));
     return Object.assign(made, { isBounded: this.#constants.length === 0 });
   }
 
@@ -118,7 +118,9 @@ class Compiler {
     const { def } = schema;
     const conditions = () => checkConditions(schema, this.#constant);
     if (def.type === "array") return this.#array(zodOf(def.element), conditions());
-    if (!hasFunction(schema)) return `${this.#inline(schema, "depth, spared")} return v;`;
+    if (!hasFunction(schema)) {
+      return `${this.#inline(schema, "depth, spared")} return ${this.#isCheck ? "true" : "v"};`;
+    }
     if (def.checks?.length) throw new Unsupported();
     if (def.type === "object") return this.#object(schema);
     if (def.type === "record") return this.#record(schema);
@@ -232,7 +234,7 @@ class Compiler {
   #begin(kind: "array" | "object"): string {
     const isArray = kind === "array";
     const ofType = `if (${isArray ? "!Array.isArray(v)" : isNoObject}) return misfit;`;
-    if (this.#isCheck) return `${ofType} const input = v, output = v;`;
+    if (this.#isCheck) return `${ofType} const input = v, output = true;`;
     if (this.#kind === "parse") {
       return `${ofType} const input = v, output = ${isArray ? "[]" : "{}"};`;
     }
@@ -354,9 +356,9 @@ class Compiler {
       let count = 0;
       for (const key in input) {
         const keyReport = ${this.#kind === "copy" ? "{ length: 0 }" : "report"};
-        if (key === "constructor" || ${
-      this.#nameOf(keys)
-    }(key, keyReport, 0) !== key) ${this.#giveUp}
+        if (key === "constructor" || ${this.#nameOf(keys)}(key, keyReport, 0) !== ${
+      this.#isCheck ? "true" : "key"
+    }) ${this.#giveUp}
         ${this.#anyField(zodOf(def.valueType))}
         count++;
       }
