@@ -16,6 +16,9 @@ export const ownedPrefix = "\x7fr\x7f";
 
 export const purgePrefix = `${ownedPrefix}!`;
 
+/** The text of a key with that prefix. */
+export const purgeMark = "{}";
+
 export const isOwnedKey = (key: string): boolean => key.startsWith(ownedPrefix);
 
 export const headKeyOf = (owner: string): string => ownedPrefix + sortKeyOf(owner);

@@ -4,20 +4,22 @@
 import { type RowId, rowLimits } from "../../contract/rows.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
 import type { Interval } from "../../store_index.ts";
-import { type CollectionHead, formatHead, type Head, parseHead } from "../records/owned_head.ts";
+import {
+  type CollectionHead,
+  formatHead,
+  type Head,
+  keysOf,
+  parseHead,
+  usualSegmentSize,
+} from "../records/owned_head.ts";
 import { hasKey, partsOutside, successorOf, withRange } from "../records/key_ranges.ts";
 import type { OwnedTable } from "./owned_table.ts";
 import { endPosition, Segments } from "./segments.ts";
 import type { RowSizes } from "../store/rules.ts";
 
-const usualRowSizes: RowSizes = { deleted: 100, segment: 1024, purged: 256 };
+const usualRowSizes: RowSizes = { deleted: 100, segment: usualSegmentSize, purged: 256 };
 
 export const allPositions: Interval = ["", endPosition];
-
-/** The starts of the keys of a collection's rows and segments, and the end of both. */
-function keysOf(name: string, { life }: CollectionHead) {
-  return { rows: `${name} ${life} `, segments: `${name} ${life}#`, end: `${name} ${life}$` };
-}
 
 export class EntityRows {
   /** About how many characters the rows have gained. It is negative if they have lost some. */

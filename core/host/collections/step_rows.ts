@@ -1,6 +1,6 @@
 // Binds the rows of the handler's entity to its step: their changes are records of that step, so a throw takes them back.
 
-import { type OwnedChange, purgeKeyOf } from "../../contract/owned_keys.ts";
+import { type OwnedChange, purgeKeyOf, purgeMark } from "../../contract/owned_keys.ts";
 import { assert } from "../../error.ts";
 import { agendaOf, dataOf, type Step, type StepRows } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
@@ -43,6 +43,6 @@ export function finishRows(step: Step): void {
   own.rows.finish();
   if (isDetached || own.isMarked || !own.rows.hasDead) return;
   own.isMarked = true;
-  step.appendOwned([purgeKeyOf(key), "{}"]);
+  step.appendOwned([purgeKeyOf(key), purgeMark]);
   agendaOf(step).purge.wake();
 }

@@ -29,6 +29,20 @@ export interface Segment {
   readonly count: number;
 }
 
+export const usualSegmentSize = 1024;
+
+/** The starts of the keys of a collection's rows and segments, and the end of both. They follow the key of the head. */
+export function keysOf(name: string, { life }: Pick<CollectionHead, "life">) {
+  return { rows: `${name} ${life} `, segments: `${name} ${life}#`, end: `${name} ${life}$` };
+}
+
+/** The parts of the key of a row or a segment, as {@linkcode keysOf} begins it; undefined for the head. */
+export function parseOwnKey(key: string) {
+  const [, name, life, sign, position = ""] = /^(\w+) (\d+)([ #])(.*)$/.exec(key) ?? [];
+  if (name === undefined) return undefined;
+  return { name, life: Number(life), isSegment: sign === "#", position };
+}
+
 /** @throws {Error} if the text stands for a key that all replicas have lost. */
 export function parseHead(text: string | undefined): Head {
   if (text === undefined) return { lives: 0, collections: new Map(), dead: [] };

@@ -4,7 +4,7 @@ import { headKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
 import type { RowId } from "../../contract/rows.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
 import { keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
-import { type Head, parseHead } from "./owned_head.ts";
+import { type Head, parseHead, parseOwnKey } from "./owned_head.ts";
 import { hasKey } from "./key_ranges.ts";
 
 /** The table of the entities. */
@@ -41,8 +41,9 @@ export class RowFinder {
     const end = key.indexOf(" ") + 1;
     const headKey = key.slice(0, end);
     const own = key.slice(end);
-    const [, collection, position] = /^(\w+) \d+ (.+ )$/.exec(own) ?? [];
-    if (collection === undefined || position === undefined) return undefined;
+    const parts = parseOwnKey(own);
+    if (parts === undefined || parts.isSegment) return undefined;
+    const { name: collection, position } = parts;
     if (this.#head?.key !== headKey) {
       this.#head = { key: headKey, head: parseHead(this.#source.rowOf(headKey)) };
     }

@@ -18,6 +18,7 @@ import {
 } from "../../store.ts";
 import type { DedupSession } from "../records/answer_table.ts";
 import { isLostEntity } from "../records/entity_row.ts";
+import { recountRows } from "../records/owned_repair.ts";
 import type { Work } from "../records/ledger.ts";
 import { sumKey } from "../rows/digests.ts";
 import { changeRows, fieldsPrefix, noFields } from "../index/index_rows.ts";
@@ -32,7 +33,7 @@ import {
   queueKeyOf,
   queueOf,
 } from "../rows/queues.ts";
-import { isOwnedKey } from "../../contract/owned_keys.ts";
+import { isOwnedKey, ownerOf } from "../../contract/owned_keys.ts";
 
 export const lostPrefix = "lost ";
 
@@ -76,6 +77,9 @@ export const countsAsLoss = ([table, key]: LostRow): boolean =>
   !isDerived(table, key) && (table !== "session" || key.startsWith("peers "));
 
 export function describeLost([table, rowKey]: LostRow): string {
+  if (table === "entity" && isOwnedKey(rowKey)) {
+    return `rows of entity ${ownerOf(textOfRowKey(rowKey))}`;
+  }
   const key = textOfRowKey(rowKey).slice(0, 1000);
   if (table === "entity" || table === "work") return `${table} ${key}`;
   const kind = table === "answer" ? "idempotency key" : "durable questions of";
@@ -114,9 +118,14 @@ export function* dropLost(
   const changes: RowChange[] = [];
   const owners = new Set<string>();
   for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
+  const owned = new Set(
+    lost.filter(([table, key]) => table === "entity" && isOwnedKey(key)).map(([, key]) => key),
+  );
+  yield* dropOwned(store, changes, owned);
   for (const [table, key] of lost) {
+    if (table === "entity" && owned.has(key)) continue;
     changes.push([table, key, null]);
-    if (table !== "entity" || isOwnedKey(key)) continue;
+    if (table !== "entity") continue;
     owners.add(textOfRowKey(key));
     const fields = store.get("indexed", fieldsPrefix + key) ?? noFields;
     changeRows(key, [fields, noFields], (row, value) => changes.push(["indexed", row, value]));
@@ -126,6 +135,19 @@ export function* dropLost(
   // Invalidate the bookmarks of any copy from or into this store, so that the copy restarts.
   if (meta.group === undefined) meta = { ...meta, drops: (meta.drops ?? 0) + 1, sources: {} };
   return [...changes, ["meta", metaKey, encodeData({ ...meta, entities, queues })]];
+}
+
+/** Deletes the `lost` keys that entities own, and counts the remaining rows of those entities again. */
+function* dropOwned(
+  store: StoreReader,
+  changes: RowChange[],
+  lost: ReadonlySet<string>,
+): Generator<void, void> {
+  const texts = new Map<string, string | null>(Array.from(lost, (key) => [key, null]));
+  for (const owner of new Set(Array.from(lost, (key) => ownerOf(textOfRowKey(key))))) {
+    for (const [key, text] of yield* recountRows(store, owner, lost)) texts.set(key, text);
+  }
+  for (const [key, text] of texts) changes.push(["entity", key, text]);
 }
 
 /**
