@@ -2,7 +2,7 @@
 // each tally is checked as it is read, and so is each value against its tally if all of its rows are.
 // scrub.ts checks the rest.
 
-import { exactSumOf } from "../../../core/data/exact_sum.ts";
+import { exactOf, exactSumOf } from "../../../core/data/exact_sum.ts";
 import { storeError } from "../../../core/store.ts";
 import {
   type Aggregation,
@@ -43,6 +43,8 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   readonly #fields = new Map<string, ListField | undefined>();
   readonly #tokenQueries = new WeakMap<readonly SearchTerm[], TokenQuery>();
   #total: number | undefined;
+  /** The fields for which SQLite's own sum has been of no use, and is not tried again. */
+  readonly #inexactFields = new Set<string>();
 
   constructor(path: string, query: RunQuery) {
     this.#path = path;
@@ -210,9 +212,22 @@ export class SqliteIndex implements StoreIndex, ListSchema {
     return { count: Number(count), sum: 0n, counts };
   }
 
-  /** SQLite's own sum is rounded, so it would depend on where a stretch ends. */
+  /**
+   * SQLite's own sum is rounded, so it would depend on where a stretch ends. But it is exact for up to 2^21 integers
+   * below 2^32, and takes a third of the time of returning them.
+   */
   #summed(sql: ScanSql, field: string): IndexTotals {
-    const rows = this.#query(`select ${sql.columnOf(field, "n")} ${sql.clauses}`, ...sql.values);
+    const column = sql.columnOf(field, "n");
+    if (!this.#inexactFields.has(field)) {
+      const results = `count(*), total(${column}), max(${column} != ${column} % ${2 ** 32})`;
+      const [count, total, hasOthers] =
+        this.#query(`select ${results} ${sql.clauses}`, ...sql.values)[0] ?? [];
+      if (!hasOthers && Number(count) <= 2 ** 21) {
+        return { count: Number(count), sum: exactOf(Number(total)), counts: new Map() };
+      }
+      this.#inexactFields.add(field);
+    }
+    const rows = this.#query(`select ${column} ${sql.clauses}`, ...sql.values);
     const sum = exactSumOf(rows.map((row) => Number(row[0])));
     return { count: rows.length, sum, counts: new Map() };
   }
