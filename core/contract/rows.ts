@@ -1,5 +1,6 @@
 // The rows that an entity owns, as its handlers see them.
 
+import type { Data } from "../data/data.ts";
 import type { Infer, InferInput, Schema } from "../schema/schema.ts";
 
 /** One collection in an agent's `rows`. */
@@ -7,8 +8,7 @@ export interface RowsDefinition {
   /** The schema of a row, which is an object. */
   readonly schema: Schema<unknown>;
   /** The steps that convert a stored row, by the agent's `version`, as `upgrade` does for the state. */
-  // deno-lint-ignore no-explicit-any -- An old row has no type in the present code.
-  readonly upgrade?: { readonly [version: number]: (old: any) => object };
+  readonly upgrade?: { readonly [version: number]: { step(old: Data): object }["step"] };
 }
 
 /** @internal */

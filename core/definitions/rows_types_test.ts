@@ -33,6 +33,28 @@ Deno.test("ctx.rows has the types of its collections, and a rig shows their rows
   assertThrows(() => agent.rows("a", "mails"), TypeError, "expected one of messages");
 });
 
+Deno.test("a step of a collection gets an unknown row, and its rows keep their types", () => {
+  const { schema } = parts.rows.messages;
+  const agent = rig(defineAgent({
+    ...parts,
+    version: 2,
+    rows: {
+      messages: {
+        schema,
+        upgrade: {
+          2(old) {
+            // @ts-expect-error: An old row has no type in the present code.
+            return { text: old.body };
+          },
+        },
+      },
+    },
+    on: { post: (_state, _post, ctx) => void ctx.rows.messages.add({ text: "hello" }) },
+  }));
+  agent.request("ann", { type: "post", key: "a" });
+  assertEquals(agent.rows("a", "messages").length, 1);
+});
+
 Deno.test("defineAgent() says what is wrong with rows", () => {
   const { schema } = parts.rows.messages;
   const mistakes = {
@@ -40,7 +62,7 @@ Deno.test("defineAgent() says what is wrong with rows", () => {
     "rows.messages needs the schema of a row": { rows: { messages: schema } },
     'rows names "a b", expected a letter': { rows: { "a b": { schema } } },
     "rows.messages: upgrade has a step to version 2": {
-      rows: { messages: { schema, upgrade: { 2: (old: object) => old } } },
+      rows: { messages: { schema, upgrade: { 2: () => ({}) } } },
     },
   };
   for (const [why, more] of Object.entries<object>(mistakes)) {

@@ -18,7 +18,8 @@ export function* recountRows(
   lost: ReadonlySet<string>,
 ): Generator<void, Map<string, string | null>> {
   const start = headKeyOf(owner);
-  const [headKey, markKey] = [rowKeyOf(start), rowKeyOf(purgeKeyOf(owner))];
+  const headKey = rowKeyOf(start);
+  const markKey = rowKeyOf(purgeKeyOf(owner));
   const head = parseHead(lost.has(headKey) ? undefined : store.get("entity", headKey));
   const areAllLost = lost.has(headKey) && store.keys("entity", markKey, 1)[0] === markKey;
   const changes = new Map<string, string | null>();

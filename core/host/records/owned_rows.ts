@@ -26,7 +26,7 @@ export interface OwnedRow {
 const keysAtOnce = 256;
 
 /** Tells rows from the other keys that entities own, and from the rows that wait for their purge. */
-export class RowFinder {
+export class OwnedRowFinder {
   readonly #source: OwnedSource;
   /** That of the last key. */
   #head: { readonly key: string; readonly head: Head } | undefined;
@@ -55,7 +55,7 @@ export class RowFinder {
 
 /** All rows that exist, or those of one entity. */
 export function* ownedRowsIn(source: OwnedSource, owner?: string): Generator<OwnedRow, void> {
-  const finder = new RowFinder(source);
+  const finder = new OwnedRowFinder(source);
   const prefix = rowKeyOf(owner === undefined ? ownedPrefix : headKeyOf(owner));
   for (let from = prefix;;) {
     const keys = source.allKeys(from, keysAtOnce);
