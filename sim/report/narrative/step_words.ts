@@ -8,6 +8,7 @@ import { formatSpan } from "../../../core/text/span.ts";
 import { shortId } from "../../world/service_words.ts";
 import { formatMessage, formatValue } from "./entry.ts";
 import type { ContextCall, TracedCall } from "./traced.ts";
+import { changesRows } from "../../world/row_calls.ts";
 
 /** The name of a timer or an alarm, with its key if it has one. */
 export const timerName = (name: unknown, key: unknown): string =>
@@ -36,6 +37,10 @@ export function describeEffect(
   ctx: RecordingContext,
 ): string | undefined {
   const [first, second, third] = args;
+  if (changesRows(method)) {
+    const id = method.endsWith(".add") ? [result] : [];
+    return [method, ...[...id, ...args].map((each) => formatValue(each))].join(" ");
+  }
   switch (method) {
     case "append":
       return `append ${formatValue(first)}`;

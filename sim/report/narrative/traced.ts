@@ -7,6 +7,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { RecordingContext } from "../../../core/host/handlers/context.ts";
 import { isInfrastructure } from "../../world/service_words.ts";
 import { withDerived } from "../../../core/contract/own_parts.ts";
+import { interceptRows } from "../../world/row_calls.ts";
 
 /** The parts of a definition that have handlers by name. */
 const parts = [
@@ -83,15 +84,18 @@ function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
 }
 
 function observed(ctx: RecordingContext, listen: (call: ContextCall) => void): RecordingContext {
+  const call = (method: string, args: unknown[], run: () => unknown): unknown => {
+    const result = run();
+    listen({ method, args, result });
+    return result;
+  };
   return new Proxy(ctx, {
     get(_, name) {
       const value: unknown = Reflect.get(ctx, name);
+      if (name === "rows") return interceptRows(value, call);
       if (typeof value !== "function") return value;
-      return (...args: unknown[]) => {
-        const result: unknown = Reflect.apply(value, ctx, args);
-        listen({ method: String(name), args, result });
-        return result;
-      };
+      return (...args: unknown[]) =>
+        call(String(name), args, () => Reflect.apply(value, ctx, args));
     },
   });
 }

@@ -22,6 +22,7 @@ import { subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
 import { type Fact, FactReader, type FactValue } from "./facts.ts";
 import { phaseOf, phaseOfRun } from "./phase.ts";
+import { changesRows } from "../../world/row_calls.ts";
 
 /** The target of a request: an entity, or an agent without entities. */
 export interface RequestTarget {
@@ -143,7 +144,8 @@ export class Knowledge {
       const hasChanged = before.text === undefined || after.text === undefined
         ? uses.some((use) => isRecord(use, isWorkflow(definition)))
         : before.text !== after.text;
-      const hasEffect = hasChanged || uses.some(({ method }) => acts.has(method));
+      const hasChangedRows = uses.some(({ method }) => changesRows(method));
+      const hasEffect = hasChanged || hasChangedRows || uses.some(({ method }) => acts.has(method));
       const known = this.find(aim);
       const key = message?.[definition.keyedBy ?? ""] ?? aim.key;
       const identity = typeof key === "string" || typeof key === "number"
@@ -169,6 +171,7 @@ export class Knowledge {
         isNew: known === undefined,
         hasEffect,
         isOverwrite: hasEffect && known !== undefined && !isWorkflow(definition) &&
+          !hasChangedRows &&
           !uses.some(({ method }) => acts.get(method) !== undefined) &&
           isOverwritten(before, after, message),
         hasAnswered: calls("answer") || calls("reply"),
