@@ -214,15 +214,16 @@ export class SqliteIndex implements StoreIndex, ListSchema {
 
   /**
    * SQLite's own sum is rounded, so it would depend on where a stretch ends. But it is exact for up to 2^21 integers
-   * below 2^32, and takes a third of the time of returning them.
+   * below 2^32, and takes about half the time of returning them.
    */
   #summed(sql: ScanSql, field: string): IndexTotals {
     const column = sql.columnOf(field, "n");
     if (!this.#inexactFields.has(field)) {
-      const results = `count(*), total(${column}), max(${column} != ${column} % ${2 ** 32})`;
-      const [count, total, hasOthers] =
+      const isOther = `${column} != ${column} % ${2 ** 32}`;
+      const results = `count(*), total(${column}), count(*) filter (where ${isOther})`;
+      const [count, total, others] =
         this.#query(`select ${results} ${sql.clauses}`, ...sql.values)[0] ?? [];
-      if (!hasOthers && Number(count) <= 2 ** 21) {
+      if (Number(others) === 0 && Number(count) <= 2 ** 21) {
         return { count: Number(count), sum: exactOf(Number(total)), counts: new Map() };
       }
       this.#inexactFields.add(field);
