@@ -107,7 +107,6 @@ const calls: Record<string, () => unknown> = {
   makeVrReplica: () => agents.makeVrReplica(stray),
   makePaxosMember: () => agents.makePaxosMember(stray),
   "Context.ask": inHandler((ctx) => ctx.ask("next", save, stray)),
-  "RowCollection.list": inHandler((ctx) => ctx.rows.lines.list(stray)),
   "Context.askTo": inHandler((ctx) => ctx.askTo("web", save, stray)),
   "Flow.signal": inRun((flow) => flow.signal("go", stray)),
   "Flow.ask": inRun((flow) => flow.ask("next", save, stray)),
@@ -203,6 +202,7 @@ const calls: Record<string, () => unknown> = {
 
 /** Objects of options inside others, and the second ones of methods that take two. */
 const furtherCalls: Record<string, () => unknown> = {
+  "RowCollection.list": inHandler((ctx) => ctx.rows.lines.list(stray)),
   "an activity": () => ovid.defineAgent({ ...parts, activities: { a: { ...activity, ...stray } } }),
   "a queue": () =>
     ovid.defineWorkflow({
