@@ -16,7 +16,7 @@ export const ownedPrefix = "\x7fr\x7f";
 
 export const purgePrefix = `${ownedPrefix}!`;
 
-/** The text of a key with that prefix. */
+/** The text that is stored under a key with {@linkcode purgePrefix}. */
 export const purgeMark = "{}";
 
 export const isOwnedKey = (key: string): boolean => key.startsWith(ownedPrefix);

@@ -12,7 +12,7 @@ import {
   type PassReport,
 } from "./compiler/compiler.ts";
 import { testedZodOf } from "./compiler/zod_schema.ts";
-import { describeMismatch, type Schema, validate, type Validation } from "./schema.ts";
+import { describeIssues, type Schema, validate, type Validation } from "./schema.ts";
 
 /** True if a value, which is plain data, certainly fits a plain schema, which changes none of its fields; otherwise false. */
 export type QuickCheck = (value: unknown) => boolean;
@@ -88,12 +88,11 @@ export function validateJson<T>(schema: Schema<T>, value: unknown): Validation<T
 export function describeJsonMismatch(
   schema: Schema<unknown>,
   value: unknown,
-  root?: string,
+  root = "",
 ): string | undefined {
   if (quickCheck(schema)(value)) return undefined;
-  const pass = passOf(schema, "parse");
-  if (pass !== null && pass(value, newReport(), 0) !== misfit) return undefined;
-  return describeMismatch(schema, value, root);
+  const verdict = validateJson(schema, value);
+  return verdict.ok ? undefined : describeIssues(verdict.issues, root);
 }
 
 /**

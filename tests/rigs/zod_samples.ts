@@ -54,7 +54,7 @@ const otherLeaves = [
 const mapValues = (fields, read) =>
   Object.fromEntries(Object.entries(fields).map(([key, field]) => [key, read(field)]));
 
-/** Its values may lack fields, have unknown ones, and have them in any order. */
+/** A sample of an object. Its values may lack fields, have unknown ones, and have them in any order. */
 function objectOf(fields, rest) {
   const schema = z.object(mapValues(fields, ({ schema }) => schema));
   const own = mapValues(fields, ({ values }) => values);

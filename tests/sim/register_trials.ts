@@ -93,7 +93,7 @@ export function clientsScenario(
   });
 }
 
-/** Those clients under all faults, with the further checks. */
+/** The clients of {@linkcode clientsScenario} under all faults, with checks beside the model, such as of durability. */
 export function registerScenario(place: object, rules?: Partial<ExecutorRules>): Scenario {
   const scenario = clientsScenario(place, rules);
   return {

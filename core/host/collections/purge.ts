@@ -10,7 +10,7 @@ import { storedRowsOf } from "./step_rows.ts";
 
 export const purgeTimer = "ovid.purge";
 
-/** The pause between two steps, and that while the store or the group is behind. */
+/** The pause between two steps of a purge. It is longer while the store or the group is behind. */
 const pauseMs = { usual: 1, behind: 10 };
 
 /** Whether some entity has rows to purge. */

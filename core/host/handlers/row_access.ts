@@ -142,7 +142,7 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     return this.#read(act, change);
   }
 
-  /** Names the act in any error. That of a store must reach the host as it is. */
+  /** Names the act in the message of an error. A store's error must reach the host unchanged. */
   #read<T>(act: string, read: (rows: EntityRows) => T): T {
     this.#step.requireOpen();
     try {

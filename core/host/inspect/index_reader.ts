@@ -108,7 +108,7 @@ export class IndexReader {
       .filter((composite) => this.#base.index.isReady(nameOfComposite(composite), true));
   }
 
-  /** Logs the entry of `sortable` that a list lacks, if there is one, since it has passed many entities in vain. */
+  /** Logs the composite entry of `sortable` that would speed up a slow list, if any would. */
   noteSlowList({ conditions }: IndexFilter, [first]: SortOrder, passed: number): void {
     const declared = compositesOf(this.#step.instance.definition);
     const missing = first && missingComposite(first.field, conditions, declared);

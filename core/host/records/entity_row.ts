@@ -7,7 +7,7 @@
 
 import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import { finish } from "../../data/capture.ts";
-import { type Data, dataDepthMax, decodeData, encodePart, isPlainObject } from "../../data/data.ts";
+import { type Data, dataDepthMax, encodePart, isPlainObject, readData } from "../../data/data.ts";
 import { digestOf, digestOfJsonEntry } from "../../data/digest.ts";
 import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
@@ -113,7 +113,7 @@ function isJsonTree(value: unknown, seen: Set<object>, depth: number): boolean {
 }
 
 export function parseRow(text: string): EntityRow {
-  return (text.includes('{"$') ? decodeData(text) : readJson(text)) as EntityRow;
+  return readData(text) as EntityRow;
 }
 
 const plainStart = /^\{"version":(\d+),(?:"digest":\d+,)?"state":\{/;

@@ -3,7 +3,7 @@
 import { headKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
 import type { RowId } from "../../contract/rows.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
-import { keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { type Head, parseHead, parseOwnKey } from "./owned_head.ts";
 import { hasKey } from "./key_ranges.ts";
 
@@ -23,12 +23,10 @@ export interface OwnedRow {
   text(): string;
 }
 
-const keysAtOnce = 256;
-
 /** Tells rows from the other keys that entities own, and from the rows that wait for their purge. */
 export class OwnedRowFinder {
   readonly #source: OwnedSource;
-  /** That of the last key. */
+  /** The head that was read last. An entity's rows follow one another, so each head is read once. */
   #head: { readonly key: string; readonly head: Head } | undefined;
 
   /** @param source No step may change it while the finder is in use. */
@@ -57,15 +55,12 @@ export class OwnedRowFinder {
 export function* ownedRowsIn(source: OwnedSource, owner?: string): Generator<OwnedRow, void> {
   const finder = new OwnedRowFinder(source);
   const prefix = rowKeyOf(owner === undefined ? ownedPrefix : headKeyOf(owner));
-  for (let from = prefix;;) {
-    const keys = source.allKeys(from, keysAtOnce);
-    for (const rowKey of keys) {
-      if (!rowKey.startsWith(prefix)) return;
-      const row = finder.rowAt(textOfRowKey(rowKey));
-      if (row !== undefined) yield row;
-      from = keyAfter(rowKey);
-    }
-    if (keys.length < keysAtOnce) return;
+  const reader = { keys: (_: unknown, from: string, limit: number) => source.allKeys(from, limit) };
+  for (const rowKey of keysIn(reader, "entity", prefix)) {
+    // `allKeys` takes no bound, so it reads past the prefix.
+    if (!rowKey.startsWith(prefix)) return;
+    const row = finder.rowAt(textOfRowKey(rowKey));
+    if (row !== undefined) yield row;
   }
 }
 

@@ -76,10 +76,11 @@ export const isDerived = (table: Table, key: string): boolean =>
 export const countsAsLoss = ([table, key]: LostRow): boolean =>
   !isDerived(table, key) && (table !== "session" || key.startsWith("peers "));
 
-export function describeLost([table, rowKey]: LostRow): string {
-  if (table === "entity" && isOwnedKey(rowKey)) {
-    return `rows of entity ${ownerOf(textOfRowKey(rowKey))}`;
-  }
+const isOwned = ([table, key]: LostRow): boolean => table === "entity" && isOwnedKey(key);
+
+export function describeLost(row: LostRow): string {
+  const [table, rowKey] = row;
+  if (isOwned(row)) return `rows of entity ${ownerOf(textOfRowKey(rowKey))}`;
   const key = textOfRowKey(rowKey).slice(0, 1000);
   if (table === "entity" || table === "work") return `${table} ${key}`;
   const kind = table === "answer" ? "idempotency key" : "durable questions of";
@@ -118,12 +119,8 @@ export function* dropLost(
   const changes: RowChange[] = [];
   const owners = new Set<string>();
   for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
-  const owned = new Set(
-    lost.filter(([table, key]) => table === "entity" && isOwnedKey(key)).map(([, key]) => key),
-  );
-  yield* dropOwned(store, changes, owned);
-  for (const [table, key] of lost) {
-    if (table === "entity" && owned.has(key)) continue;
+  yield* dropOwned(store, changes, new Set(lost.filter(isOwned).map(([, key]) => key)));
+  for (const [table, key] of lost.filter((row) => !isOwned(row))) {
     changes.push([table, key, null]);
     if (table !== "entity") continue;
     owners.add(textOfRowKey(key));

@@ -6,18 +6,17 @@ import { needsStep } from "../../contract/needs_step.ts";
 import {
   copyData,
   type Data,
-  decodeData,
   encodePart,
   type Fields,
   isFields,
+  readData,
 } from "../../data/data.ts";
-import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { Sharing } from "../../data/sharing.ts";
 import type { Schema } from "../schema.ts";
 import { describeMisfit, differencesOf, fillDefaults, isMisfit } from "../state/differences.ts";
 import { type Fit, quickFitOf } from "../state/quick_fit.ts";
-import { filterFields, StateSchema } from "./state_schema.ts";
+import { defined, StateSchema } from "./state_schema.ts";
 import { unlessThrown } from "../../error.ts";
 
 export class RowSchema implements RowCodec {
@@ -49,8 +48,7 @@ export class RowSchema implements RowCodec {
     const cleared: Fields = {};
     for (const name in old) if (!isClosed || type.fields.has(name)) cleared[name] = undefined;
     const changes = this.#schema.changesOf(old, { ...cleared, ...row });
-    const state = filterFields({ ...old, ...changes }, (_, value) => value !== undefined);
-    return this.#format(this.#completed(state));
+    return this.#format(this.#completed(defined({ ...old, ...changes })));
   }
 
   #format(state: Fields): string {
@@ -77,7 +75,7 @@ export class RowSchema implements RowCodec {
 
 /** A row as the code of its version has written it. */
 export function storedRowOf(text: string): { readonly state: Fields; readonly version: number } {
-  const { state, version } = fieldsOf(text.includes('{"$') ? decodeData(text) : readJson(text));
+  const { state, version } = fieldsOf(readData(text));
   if (!isFields(state)) throw new TypeError("it was damaged on all replicas, and is lost");
   return { state, version: Number(version) };
 }

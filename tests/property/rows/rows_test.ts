@@ -24,7 +24,7 @@ import { inGrids, onHost, type Place, type Placement } from "../lists/placements
 import { drawRead, drawScript, Owner } from "./model.ts";
 import { collections, ownersOf } from "./owners.ts";
 
-/** They sort before and after the keys that entities own, and begin like each other. */
+/** Keys of entities that sort before and after the owned keys. Some are prefixes of others. */
 const keys = ["a", "a ", "", "\\", "\x7f", "é"];
 
 class Trial {
