@@ -61,12 +61,15 @@ function unescaped([, ...digits]: string): string {
   return String.fromCharCode(digits.reduce((code, each) => 64 * code + each.charCodeAt(0) - 48, 0));
 }
 
+const numberBytes = new DataView(new ArrayBuffer(8));
+
 function numberOf(hex: string): number {
-  const bits = BigInt(`0x${hex.padEnd(16, "0")}`);
-  const sign = 1n << 63n;
-  const view = new DataView(new ArrayBuffer(8));
-  view.setBigUint64(0, bits & sign ? bits ^ sign : ~bits);
-  return view.getFloat64(0);
+  const high = Number.parseInt(hex.slice(0, 8).padEnd(8, "0"), 16);
+  const low = hex.length > 8 ? Number.parseInt(hex.slice(8).padEnd(8, "0"), 16) : 0;
+  const isNegative = high >>> 31 === 0;
+  numberBytes.setInt32(0, isNegative ? ~high : high ^ 1 << 31);
+  numberBytes.setInt32(4, isNegative ? ~low : low);
+  return numberBytes.getFloat64(0);
 }
 
 /**
