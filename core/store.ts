@@ -40,6 +40,8 @@ export interface StoreReader {
   get(table: Table, key: string): string | undefined;
   /** The first keys that are not below `from`, ascending unless `range` says otherwise. */
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[];
+  /** As `keys`, with the values that the same read can give. Only a reader for which that saves time has it. */
+  entries?(table: Table, from: string, limit: number, range: ScanBound): ScanEntry[];
   /**
    * The first rows that are not below `from`, ascending; none only at the end of the table. They are
    * checked as by `get`, in a fraction of its time.
@@ -53,6 +55,13 @@ export interface StoreReader {
  * @internal
  */
 export type StoredRow = readonly [key: string, value: string | null];
+
+/**
+ * A key of a scan, and its checked value. Without a value, as for a long or a damaged row, `get` must read the row.
+ *
+ * @internal
+ */
+export type ScanEntry = readonly [key: string, value?: string | undefined];
 
 /**
  * A batch ends at so many rows, and no later than the row at which its values have so many characters.

@@ -75,10 +75,25 @@ Deno.test("a row that is lost, reverted or back from its deletion is an error, a
       assertThrows(() => rowsFrom("", 2), OvidError, `"b" of table ${table} is missing`);
       assertThrows(() => rowsFrom("c", 1), OvidError, "is not the one last written");
       assertThrows(() => rowsFrom("d", 2), OvidError, `"d" of table ${table} is not in`);
+      const entriesFrom = (from, below) => reader.entries(table, from, 3, { below });
+      assertThrows(() => entriesFrom("", "c"), OvidError, `"b" of table ${table} is missing`);
+      assertThrows(() => entriesFrom("d", "e"), OvidError, `"d" of table ${table} is not in`);
+      assertEquals([entriesFrom("c", "d"), entriesFrom("e", "~")], [[["c"]], [["z", "2"]]]);
       assertEquals([rowsFrom("", 1), rowsFrom("e", 9)], [[["", "2"]], [["z", "2"]]]);
       assertEquals([reader.get(table, ""), reader.get(table, "bb")], ["2", undefined]);
       assertEquals([reader.keys(table, "", 1), reader.keys(table, "e", 9)], [[""], ["z"]]);
     }
+  });
+});
+
+Deno.test("a scan gives the values of short and sound rows, in both directions", () => {
+  const values = { a: "1", b: "2".repeat(5000), c: "3", d: "4", e: "5" };
+  using store = storeWith(Object.entries(values).map((row) => ["entity", ...row]));
+  store.exec("update entity set value = 'x' where key = 'c'");
+  store.read((reader) => {
+    const scan = (isDescending) => reader.entries("entity", "a", 3, { below: "e", isDescending });
+    assertEquals(scan(false), [["a", "1"], ["b", undefined], ["c", undefined]]);
+    assertEquals(scan(true), [["d", "4"], ["c", undefined], ["b", undefined]]);
   });
 });
 

@@ -3,6 +3,7 @@
 
 import { type RowId, rowLimits } from "../../contract/rows.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
+import type { ScanEntry } from "../../store.ts";
 import type { Interval } from "../../store_index.ts";
 import {
   type CollectionHead,
@@ -46,6 +47,7 @@ export class EntityRows {
     this.#table = {
       get: (key) => guarded(() => table.get(key)),
       keys: (...given) => guarded(() => table.keys(...given)),
+      entries: (...given) => guarded(() => table.entries(...given)),
       set: (key, text) => guarded(() => table.set(key, text)),
     };
     this.#sizes = sizes;
@@ -75,18 +77,48 @@ export class EntityRows {
   }
 
   /** The first positions of the rows in a range, or the last ones in reverse. */
-  positions(name: string, [low, high]: Interval, limit: number, isDescending = false): string[] {
+  positions(name: string, range: Interval, limit: number, isDescending = false): string[] {
+    return this.#scan(
+      name,
+      range,
+      limit,
+      isDescending,
+      (part, limit, { length }) =>
+        this.#table.keys(part, limit, isDescending).map((key) => key.slice(length)),
+    );
+  }
+
+  /** As {@linkcode positions}, with the texts that the same read can give. {@linkcode get} has the others. */
+  entries(name: string, range: Interval, limit: number, isDescending: boolean): ScanEntry[] {
+    return this.#scan(
+      name,
+      range,
+      limit,
+      isDescending,
+      (part, limit, { length }) =>
+        this.#table.entries(part, limit, isDescending)
+          .map(([key, text]) => [key.slice(length), text]),
+    );
+  }
+
+  /** @param read Reads a range of keys that has no dead ones. They all begin with `prefix`. */
+  #scan<T>(
+    name: string,
+    [low, high]: Interval,
+    limit: number,
+    isDescending: boolean,
+    read: (keys: Interval, limit: number, prefix: string) => T[],
+  ): T[] {
     const collection = this.#head.collections.get(name);
     if (collection === undefined) return [];
     const { rows } = keysOf(name, collection);
     const parts = partsOutside([rows + low, rows + high], this.#head.dead);
-    const positions: string[] = [];
+    let found: T[] = [];
     for (const part of isDescending ? parts.reverse() : parts) {
-      if (positions.length === limit) break;
-      const keys = this.#table.keys(part, limit - positions.length, isDescending);
-      for (const key of keys) positions.push(key.slice(rows.length));
+      if (found.length === limit) break;
+      found = found.concat(read(part, limit - found.length, rows));
     }
-    return positions;
+    return found;
   }
 
   /** @param before What {@linkcode get} returns for this id. */

@@ -1,14 +1,17 @@
 // The keys of one entity in a store, without the start that they share: see ../../contract/owned_keys.ts.
 
 import { headKeyOf, type OwnedChange } from "../../contract/owned_keys.ts";
-import { rowKeyOf, type StoreReader, textOfRowKey } from "../../store.ts";
+import { rowKeyOf, type ScanEntry, textOfRowKey } from "../../store.ts";
 import type { Interval } from "../../store_index.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
+import type { Rows } from "../rows/rows.ts";
 
 export interface OwnedTable {
   get(key: string): string | undefined;
   /** The first keys of a range, or the last ones in reverse. */
   keys(range: Interval, limit: number, isDescending?: boolean): string[];
+  /** As `keys`, with the texts that the same read can give. */
+  entries(range: Interval, limit: number, isDescending: boolean): ScanEntry[];
   /** Null deletes the key. */
   set(key: string, text: string | null): void;
 }
@@ -16,7 +19,7 @@ export interface OwnedTable {
 /** @param write Stores a change, so that `reader` has it. */
 export function storedTableOf(
   owner: string,
-  reader: Pick<StoreReader, "get" | "keys">,
+  reader: Rows,
   write: (change: OwnedChange) => void,
 ): OwnedTable {
   const start = headKeyOf(owner);
@@ -28,6 +31,9 @@ export function storedTableOf(
     keys: ([low, high], limit, isDescending = false) =>
       reader.keys("entity", storedKeyOf(low), limit, { below: storedKeyOf(high), isDescending })
         .map((key) => textOfRowKey(key.slice(stored.length))),
+    entries: ([low, high], limit, isDescending) =>
+      reader.entries("entity", storedKeyOf(low), limit, { below: storedKeyOf(high), isDescending })
+        .map(([key, text]) => [textOfRowKey(key.slice(stored.length)), text]),
     set: (key, text) => write([start + key, text]),
   };
 }
@@ -39,6 +45,8 @@ export function temporaryTable(): OwnedTable {
     get: (key) => texts.get(key),
     keys: ([low, below], limit, isDescending = false) =>
       texts.keys(low, limit, { below, isDescending }),
+    entries: ([low, below], limit, isDescending) =>
+      texts.keys(low, limit, { below, isDescending }).map((key) => [key]),
     set: (key, text) => void (text === null ? texts.delete(key) : texts.set(key, text)),
   };
 }

@@ -89,8 +89,8 @@ export class RowAccess implements RowCollection<Fields, unknown> {
       if (!Number.isInteger(limit) || limit < 1 || limit > rowLimits.step) {
         throw new RangeError(`limit is ${limit}, expected 1 to ${rowLimits.step}`);
       }
-      return rows.positions(this.#name, range, limit, order === "desc").map((position) => {
-        const row = this.#rowAt(rows, position);
+      return rows.entries(this.#name, range, limit, order === "desc").map(([position, text]) => {
+        const row = this.#rowAt(rows, position, text);
         assert(row !== undefined, "a listed row exists");
         return { id: valueOfSortKey(position) as RowId, row };
       });
@@ -101,8 +101,9 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     return this.#read("count", (rows) => rows.count(this.#name));
   }
 
-  #rowAt(rows: EntityRows, position: string): Fields | undefined {
-    const text = rows.get(this.#name, this.#touch(position));
+  #rowAt(rows: EntityRows, position: string, listed?: string): Fields | undefined {
+    this.#touch(position);
+    const text = listed ?? rows.get(this.#name, position);
     try {
       return text === undefined ? undefined : this.#codec.decode(text);
     } catch (error) {

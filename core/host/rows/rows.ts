@@ -7,6 +7,7 @@ import {
   keyAfter,
   type RowChange,
   type ScanBound,
+  type ScanEntry,
   type StoredRow,
   type StoreReader,
   type Table,
@@ -118,9 +119,32 @@ export class Rows implements StoreReader {
   }
 
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
+    const stored: KeySource = (from, limit, range) => this.#storedKeys(table, from, limit, range);
+    return this.#mergedKeys(stored, table, from, limit, range);
+  }
+
+  entries(table: Table, from: string, limit: number, range: ScanBound): ScanEntry[] {
+    const values = new Map<string, string | undefined>();
+    const stored: KeySource = (from, limit, bound = range) => {
+      const entries = this.reading(() => this.#store.entries?.(table, from, limit, bound));
+      if (entries === undefined) return this.#storedKeys(table, from, limit, bound);
+      this.reads++;
+      return entries.map(([key, value]) => (values.set(key, value), key));
+    };
+    return this.#mergedKeys(stored, table, from, limit, range)
+      .map((key) => [key, this.#changed(table, key) ?? values.get(key)]);
+  }
+
+  #mergedKeys(
+    stored: KeySource,
+    table: Table,
+    from: string,
+    limit: number,
+    range: ScanBound | undefined,
+  ): string[] {
     if (table === "work" || table === "queue") this.#insertDeferred();
     const sources: KeySource[] = [
-      (from, limit, range) => this.#storedKeys(table, from, limit, range),
+      stored,
       (from, limit, range) => this.#flushing?.get(table)?.keys(from, limit, range) ?? [],
       (from, limit, range) => this.#next.get(table)?.keys(from, limit, range) ?? [],
     ];

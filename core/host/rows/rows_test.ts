@@ -9,7 +9,9 @@ import { Rows } from "./rows.ts";
 Deno.test("Rows: reads see all changes, whether they wait, are being flushed, or are in the store", () => {
   const random = seededRandom(BigInt(testSeed));
   const draw = (below: number) => randomInteger(random, 0, below - 1);
-  const store = new MapStore("store");
+  const store = Object.assign(new MapStore("store"), {
+    entries: (table, ...scan) => store.keys(table, ...scan).map((at) => [at, store.get(table, at)]),
+  });
   const rows = new Rows(store);
   const model = new Map<string, string>();
   let isFlushing = false;
@@ -36,6 +38,13 @@ Deno.test("Rows: reads see all changes, whether they wait, are being flushed, or
       [...model.keys()].sort().filter((key) => key >= from).slice(0, limit),
     );
     assertEquals(rows.get("queue", from), model.get(from));
+    const range = { below: String(draw(600)).padStart(3, "0"), isDescending: draw(2) === 0 };
+    const within = [...model.keys()].sort().filter((key) => key >= from && key < range.below);
+    assertEquals(
+      rows.entries("queue", from, limit, range),
+      (range.isDescending ? within.reverse() : within).slice(0, limit)
+        .map((key) => [key, model.get(key)]),
+    );
     assertEquals(
       [...batchesIn(rows, "queue", { rows: limit, length: 1 + draw(20) })].flat(),
       [...model].sort(([a], [b]) => a < b ? -1 : 1),
