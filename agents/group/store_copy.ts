@@ -63,7 +63,10 @@ export function ensureRowsFor(
   const { copying } = upkeepOf(step);
   if (copying !== undefined) {
     if (!copying.sources.includes(ctx.from)) copying.sources.push(ctx.from);
-    copying.until = Math.min(copying.until || records, records);
+    // A checkpoint that needs no further records must not lower `until`. A source without anything
+    // new could then end each copy, and the replica would never reach the later checkpoint.
+    const isCovered = copying.why === "behind" && store.position >= records;
+    if (!isCovered) copying.until = Math.min(copying.until || records, records);
   } else if (store.position < records) {
     beginCopy(step, "behind", [...sourcesOf(step), ctx.from], records);
   } else return !store.data.isStopped && store.data.snapshot.requested === "none";
