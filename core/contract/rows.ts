@@ -29,6 +29,34 @@ export type RowsContext<Rows extends RowsDefinitions> = [keyof Rows] extends [ne
   };
 };
 
+/**
+ * Carries the types of a definition's collections. No value has this field.
+ *
+ * @internal
+ */
+export type WithRows<Rows> = [keyof Rows] extends [never] ? unknown : { readonly "~rows"?: Rows };
+
+/** @internal */
+type RowsOf<G> = "~rows" extends keyof G ? NonNullable<G["~rows"]> : RowsDefinitions;
+
+/**
+ * The names of the collections of the definition `G`.
+ *
+ * @internal
+ */
+export type CollectionOf<G> = keyof RowsOf<G> & string;
+
+/**
+ * A row in a collection of the definition `G`.
+ *
+ * @internal
+ */
+export type RowOf<G, Name> = "~rows" extends keyof G
+  ? RowsOf<G>[Name & keyof RowsOf<G>] extends { readonly schema: infer S extends Schema<unknown> }
+    ? Infer<S>
+  : never
+  : Record<string, unknown>;
+
 /** Numbers sort before strings. */
 export type RowId = number | string;
 

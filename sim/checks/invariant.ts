@@ -4,6 +4,7 @@
 
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/contract/agent.ts";
+import type { CollectionOf } from "../../core/contract/rows.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
@@ -16,7 +17,7 @@ import { ReadOnly, withBuiltInsForViews } from "./read_only.ts";
 import { statesAround, statesToShow } from "./shown_states.ts";
 import { CommittedSteps, type WorldWithSteps } from "./committed_steps.ts";
 import { describeView, type Shown, type StepReport, StepReports } from "./step_reports.ts";
-import type { AnsweredRequest, EntityChange, RequestTypeOf } from "./step_views.ts";
+import type { AnsweredRequest, EntityChange, RequestTypeOf, RowsView } from "./step_views.ts";
 import { fieldsOf, ownValue } from "../../core/data/record.ts";
 import { sourceOf } from "../../core/data/view_source.ts";
 import { StateChanges, watchSyncs } from "./state_changes.ts";
@@ -29,6 +30,7 @@ import type { FailureCause } from "../world/failure.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 import { agentIn } from "../../core/host/inner_view.ts";
 import { isInfrastructure } from "../world/service_words.ts";
+import { decodeRows, type RowTexts, rowTextsOf, validateCollection } from "./row_texts.ts";
 
 /** An agent as an invariant sees it. */
 export interface AgentView<S> {
@@ -70,6 +72,17 @@ export interface View {
   entities<D>(
     definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>,
   ): ReadonlyMap<string, DeepReadonly<D>>;
+  /**
+   * All rows that an entity has in a collection, in the order of their ids. An entity that
+   * `entities` lacks has none.
+   *
+   * @throws {TypeError} if the agent has no such collection.
+   */
+  rows<G extends AgentDefinition, Name extends CollectionOf<G>>(
+    definition: G,
+    key: string,
+    collection: Name,
+  ): RowsView<G, Name>;
   /**
    * The state of a stand-in.
    *
@@ -114,7 +127,7 @@ export interface Invariant<M = unknown, G = unknown> {
     readonly [T in RequestTypeOf<G>]?: (answered: AnsweredRequest<G, T>, memory: M) => Done;
   };
   /**
-   * Checks each committed step of the agent that has changed a durable state, and throws as
+   * Checks each committed step of the agent that has changed a durable state or rows, and throws as
    * `always` does.
    */
   onChange?(change: EntityChange<G>, memory: M): Done;
@@ -220,7 +233,11 @@ export interface NamedInvariant {
 export type Watched =
   & Pick<World, "grid" | "types" | "now" | "wallNow" | "inspect" | "printed" | "observe">
   & Partial<Pick<World, "handlers" | "staging" | "hostOf" | "clock" | "nowUs">>
-  & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
+  & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> }
+  & {
+    /** The rows of an agent, in a world without `hostOf`. */
+    rowsOf?(agent: AgentId): RowTexts;
+  };
 
 export type { Shown };
 
@@ -430,7 +447,7 @@ export class InvariantWatch {
     const check = request === undefined
       ? invariant.onChange
       : ownValue(invariant.onRequest, request);
-    const view = check && build();
+    const view = check && build(invariant.agent as AgentDefinition);
     if (check === undefined || view === undefined) return;
     const call = () => Reflect.apply(check, invariant, [this.#readOnly.show(view), tracked.memory]);
     const part = request === undefined ? "onChange" : `onRequest.${request}`;
@@ -705,6 +722,16 @@ export class InvariantWatch {
         }
         return entities as Map<string, DeepReadonly<D>>;
       },
+      rows: <G extends AgentDefinition, Name>(definition: G, key: string, name: Name & string) => {
+        const problem = validateCollection(definition, name);
+        if (problem !== undefined) throw new ViewError(problem);
+        // As in `entities`, the last agent that has the entity counts.
+        const owner = ofType(definition, reading.states).findLast(({ state }) =>
+          (sourceOf(fieldsOf(state).durable) as ReadonlyMap<string, unknown>).has(key)
+        );
+        const rows = decodeRows(definition, name, owner?.rows().get(key));
+        return this.#readOnly.show(rows) as RowsView<G, Name>;
+      },
       standIn: <S>({ name }: StandIn<S>) => {
         const states = scene.standIns;
         if (!states.has(name)) throw new ViewError(`the grid names no stand-in "${name}"`);
@@ -728,7 +755,9 @@ export class InvariantWatch {
       const own = this.#world.inspect(id);
       if (own?.status !== "running") continue;
       const name = this.#past && this.#isOwn(id) ? id : undefined;
-      const view = this.#sight(own, { id, box, name, synced: this.#isSynced(box) });
+      const rows = () =>
+        this.#world.rowsOf?.(id) ?? rowTextsOf(this.#world.hostOf?.(id)?.instanceOf(id));
+      const view = this.#sight(own, { id, box, name, rows, synced: this.#isSynced(box) });
       if (view !== undefined) views.push([view, this.sinceOf(entry)]);
     }
     views.push(...this.#replicated());
@@ -753,7 +782,8 @@ export class InvariantWatch {
       const shard = `${group} ${since}`;
       if ((this.#terms.get(shard) ?? 0) > running.term) continue;
       const { id, term, isCommitted: synced } = running;
-      const view = this.#sight(running, { id, box, name: group, synced });
+      const rows = () => rowTextsOf(running.host.instanceOf(id));
+      const view = this.#sight(running, { id, box, name: group, rows, synced });
       this.#terms.set(shard, term);
       if (view === undefined) views.delete(shard);
       else views.set(shard, [view, since]);
@@ -763,10 +793,11 @@ export class InvariantWatch {
 
   #sight(
     { definition, state: life }: { readonly definition: AgentDefinition; readonly state: object },
-    { id, box, name, synced }: Pick<Sighting, "id" | "box" | "name" | "synced">,
+    { id, box, name, rows, synced }: Pick<Sighting, "id" | "box" | "name" | "rows" | "synced">,
   ): Sighting | undefined {
     const { type, keyedBy } = definition;
     const state = this.shown(definition, life);
-    return state && { id, box, type, isKeyed: keyedBy !== undefined, state, name, life, synced };
+    const isKeyed = keyedBy !== undefined;
+    return state && { id, box, type, isKeyed, state, rows, name, life, synced };
   }
 }

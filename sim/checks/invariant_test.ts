@@ -114,6 +114,48 @@ Deno.test("an invariant knows what a crash may still take back, and who is down"
   assertEquals(states, ["a0 b0", "a1? b0", "a1 b0", "a2? b0", "b0", "a1? b0", "a1 b0"]);
 });
 
+Deno.test("an invariant's memory forgets the rows that a crash has undone, and no others", () => {
+  const log = defineAgent({
+    type: "log",
+    keyedBy: "key",
+    protocol: { add: z.object({ key: z.string() }), clear: z.object({ key: z.string() }) },
+    requests: { add: null, clear: null },
+    durable: z.object({}),
+    rows: { lines: { schema: z.object({}) } },
+    on: {
+      add: (_, __, { rows }) => void rows.lines.add({}),
+      clear: (_, __, { rows }) => void rows.lines.delete({}),
+    },
+  });
+  const grid = plainGrid({ log: { type: "log", box: "b1" } });
+  const world = new World({ grid, definitions: [log], seed: 1n, disk: { tornTails: false } });
+  let count = 0;
+  const looking = watch(world, {
+    doc: "No line is lost.",
+    memory: () => ({ most: 0 }),
+    always(view, memory) {
+      if (view.entities(log).size === 0) return;
+      count = view.rows(log, "a", "lines").length;
+      if (count < memory.most) throw new Error(`${count} of ${memory.most} lines`);
+      memory.most = count;
+    },
+  });
+  const runUntil = (isOver) => world.runUntil(() => (looking.checkAlways(), isOver()));
+  const ask = (type: string, then = () => {}) =>
+    world.operator.ask("log", { type, key: "a" }, then);
+  world.start();
+  let isAnswered = false;
+  ask("add", () => isAnswered = true);
+  runUntil(() => isAnswered);
+  const giveUp = ask("add");
+  runUntil(() => count === 2);
+  giveUp();
+  world.restart("b1");
+  runUntil(() => count === 1);
+  ask("clear");
+  assertThrows(() => runUntil(() => false), Error, "0 of 1 lines");
+});
+
 Deno.test("an invariant remembers from look to look, and not from run to run", () => {
   const counting = defineInvariant({
     doc: "Counts.",

@@ -55,6 +55,7 @@ function earlier(view: View, byMs: () => number): View {
     },
     of: (definition) => view.of(definition),
     entities: (definition) => view.entities(definition),
+    rows: (definition, key, collection) => view.rows(definition, key, collection),
     standIn: (standIn) => view.standIn(standIn),
     printed: (agent) => view.printed(agent),
   };

@@ -4,6 +4,7 @@
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
+import type { RowTexts } from "./row_texts.ts";
 import { sharingCopy } from "./sharing_copy.ts";
 
 /** An agent or a shard at one moment. */
@@ -13,6 +14,7 @@ export interface Sighting {
   readonly type: string;
   readonly isKeyed: boolean;
   readonly state: object;
+  rows(): RowTexts;
   readonly synced: boolean;
   /**
    * The name of the agent or its shard; undefined for Ovid's own parts, whose states are not
@@ -32,9 +34,10 @@ export interface Scene {
   printed(agent: string): readonly string[];
 }
 
-/** A copy of a state. If its step is undone, `state` becomes that of the last surviving step. */
+/** A copy of a state and its rows. If its step is undone, they become those of the last surviving step. */
 interface Version {
   state: object;
+  rows(): RowTexts;
 }
 
 interface Track {
@@ -79,8 +82,7 @@ export class PastViews<W> {
       now,
       wallNow,
       standIns: this.#standIns = sharingCopy(standIns, this.#standIns),
-      agents: () =>
-        seen.map((each, index) => ({ ...each, state: (versions[index] ?? each).state })),
+      agents: () => seen.map((each, index) => ({ ...each, ...versions[index] })),
       printed: (agent) => printed(agent).slice(0, lines.get(agent) ?? 0),
     }]);
   }
@@ -96,24 +98,28 @@ export class PastViews<W> {
     const { open } = track;
     const hasStarted = track.life !== life;
     let version = open.at(-1);
-    if (hasStarted) this.#undo(open, fieldsOf(agent.state).durable);
+    if (hasStarted) this.#undo(open, agent);
     if (version === undefined || hasStarted || hasActed) {
       const state = sharingCopy({ ...ownState(agent.state) }, version?.state);
-      if (state !== version?.state) open.push(version = { state });
+      const rows = agent.rows();
+      if (state !== version?.state || rows !== version.rows()) {
+        open.push(version = { state, rows: () => rows });
+      }
     }
     track.life = life;
     if (synced || hasStarted) open.splice(0, open.length - 1);
     return version;
   }
 
-  #undo(open: readonly Version[], recovered: unknown): void {
-    const survived = open.findLastIndex(({ state }) => {
-      const { durable } = fieldsOf(state);
-      return sharingCopy(recovered, durable) === durable;
-    });
+  #undo(open: readonly Version[], recovered: Sighting): void {
+    const isEqual = (found: unknown, copy: unknown) => sharingCopy(found, copy) === copy;
+    const survived = open.findLastIndex(({ state, rows }) =>
+      isEqual(fieldsOf(recovered.state).durable, fieldsOf(state).durable) &&
+      isEqual(recovered.rows(), rows())
+    );
     const [last, ...undone] = open.slice(Math.max(0, survived));
     if (last === undefined || undone.length === 0) return;
-    for (const version of undone) version.state = last.state;
+    for (const version of undone) Object.assign(version, last);
     this.revision++;
   }
 }

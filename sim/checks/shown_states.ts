@@ -1,6 +1,7 @@
 // The abridged states that a failure report shows: those of the user's agents and stand-ins, with
 // each entity listed separately.
 
+import type { RowId } from "../../core/contract/rows.ts";
 import { isPlainObject, type Json } from "../../core/data/data.ts";
 import { isShown, outline } from "../../core/data/outline.ts";
 import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
@@ -8,8 +9,11 @@ import { ownState } from "../../core/host/whole_agents.ts";
 import { isGeneratedName } from "../world/devices/stand_in.ts";
 import { wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
+import type { OwnTexts } from "./row_texts.ts";
 import type { EntityStates } from "./step_views.ts";
 import { type PendingTimer, pendingTimers, type WorldWithTimers } from "./pending_timers.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { storedRowOf } from "../../core/schema/updates/row_schema.ts";
 
 /**
  * The field of a shown state that lists its pending timers. No field of a user's state begins with
@@ -61,7 +65,11 @@ export function statesToShow(
 
 /** The states to show with a failure in `onRequest` or `onChange`. */
 export function statesAround(view: EntityStates): { [name: string]: Json } {
-  const { agent, key, before, after } = view;
+  const { agent, key, rows } = view;
+  const [before, after] = (["before", "after"] as const).map((when) => {
+    const changed = Object.entries(rows).filter(([, { before, after }]) => before !== after);
+    return withRows(view[when], changed.map(([name, around]) => [name, around[when]]));
+  });
   const name = key === undefined ? agent : `${agent} ${key}`;
   const isChanged = (field: string) => fieldsOf(before)[field] !== fieldsOf(after)[field];
   const show = (state: unknown): Json => {
@@ -85,13 +93,34 @@ function withTimers(state: Json | undefined, timers: readonly PendingTimer[]): J
   return Object.assign({}, hasFields ? state : { durable: state }, { [timersField]: texts });
 }
 
+type ShownRows = readonly [collection: string, rows: readonly { id: RowId; row: unknown }[]];
+
+/** Adds a field for each of these collections, such as `rows.messages`. */
+function withRows(state: unknown, collections: readonly ShownRows[]): unknown {
+  if (state === undefined || collections.length === 0) return state;
+  const fields = collections.map(([name, rows]) => [`rows.${name}`, rows]);
+  return { ...fieldsOf(state), ...Object.fromEntries(fields) };
+}
+
+/** The rows as they are stored, which needs none of the agent's code. */
+const storedRowsOf = (texts: OwnTexts = new Map()): ShownRows[] =>
+  Array.from(texts, ([name, rows]) => [
+    name,
+    Array.from(rows, ([id, text]) => ({ id, row: unlessThrown(() => storedRowOf(text).state) })),
+  ]);
+
 function outlines(states: readonly [string, unknown][]): [string, Json][] {
   return states.filter(([, state]) => state !== undefined)
     .map(([name, state]) => [name, outline(state, { depthMax: 5, entriesMax: 12, parts: 60 })]);
 }
 
 function entitiesOf(id: string, shards: readonly Sighting[], seen: string): [string, unknown][] {
-  const all = shards.flatMap(({ state }) => [...fieldsOf(state).durable as Map<string, unknown>]);
+  const all = shards.flatMap(({ state, rows }) =>
+    Array.from(
+      fieldsOf(state).durable as Map<string, unknown>,
+      ([key, entity]) => [key, withRows(entity, storedRowsOf(rows().get(key)))] as const,
+    )
+  );
   const words = wordsOf(seen);
   const named = all.filter(([key]) => words.has(key));
   const shown = (named.length > 0 ? named : all).slice(0, entitiesMax);

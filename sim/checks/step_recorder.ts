@@ -15,8 +15,9 @@ import type { Caller } from "../../core/host/records/ledger.ts";
 import type { AgentId } from "../../core/id.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { sharingCopy } from "./sharing_copy.ts";
+import { type OwnTexts, ownTextsOf } from "./row_texts.ts";
 
-/** The call of one of the author's handlers, with copies of the entity's durable state. */
+/** The call of one of the author's handlers, with copies of the entity's durable state and rows. */
 export interface RecordedCall {
   /** As in the definition: `on.add`. */
   readonly handler: string;
@@ -27,6 +28,9 @@ export interface RecordedCall {
   readonly caller: Caller | undefined;
   readonly before: unknown;
   after: unknown;
+  readonly rowsBefore: OwnTexts | undefined;
+  /** `rowsBefore` itself if no row has changed. */
+  rowsAfter: OwnTexts | undefined;
 }
 
 /** A message that may be the answer to a request, or its failure. */
@@ -75,7 +79,9 @@ export class StepRecorder implements StepWatcher {
     const before = sharingCopy(state, this.#copies.get(key));
     const caller = handler === `on.${scope?.type}` ? scope?.caller : undefined;
     const copy = sharingCopy(input, undefined);
-    this.#call = { handler, key, from, input: copy, caller, before, after: before };
+    const rows = this.#rowsOf(key);
+    const states = { before, after: before, rowsBefore: rows, rowsAfter: rows };
+    this.#call = { handler, key, from, input: copy, caller, ...states };
   }
 
   onSend(agent: AgentId, sent: AnyMessage): void {
@@ -105,8 +111,13 @@ export class StepRecorder implements StepWatcher {
     if (call !== undefined && !this.#isRolledBack) {
       const state = this.#stateOf(call.key);
       this.#copies.set(call.key, call.after = sharingCopy(state, call.before));
+      call.rowsAfter = sharingCopy(this.#rowsOf(call.key), call.rowsBefore);
     }
     return { agent, definition, call, replies: this.#replies };
+  }
+
+  #rowsOf(key: string | undefined): OwnTexts | undefined {
+    return key === undefined ? undefined : ownTextsOf(this.#context.instance, key);
   }
 
   #stateOf(key: string | undefined): unknown {

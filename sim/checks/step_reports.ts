@@ -5,7 +5,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { encodeData } from "../../core/data/data.ts";
 import { outline } from "../../core/data/outline.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { StepPointer } from "../world/failure.ts";
@@ -16,6 +16,8 @@ import { asOfClient, viewOfRun } from "./run_view.ts";
 import { sharingCopy } from "./sharing_copy.ts";
 import { addressOf, isNumbered, type RecordedCall } from "./step_recorder.ts";
 import type { AnsweredRequest, EntityChange, EntityStates } from "./step_views.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { decodeRows } from "./row_texts.ts";
 
 /** Maps an agent's state to what invariants see of it; undefined hides the agent from them. */
 export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
@@ -25,8 +27,12 @@ export interface StepReport {
   readonly request: string | undefined;
   /** The steps that a failure points to. */
   readonly pointers: readonly StepPointer[];
-  /** Builds the argument of the invariant's function; undefined if there is nothing to show. */
-  view(): AnsweredRequest | EntityChange | undefined;
+  /**
+   * Builds the argument of the invariant's function; undefined if there is nothing to show.
+   *
+   * @param reader The invariant's `agent`, which may be of a later version than the running code.
+   */
+  view(reader: AgentDefinition): AnsweredRequest | EntityChange | undefined;
 }
 
 type CallingStep = CommittedStep & { readonly call: RecordedCall };
@@ -38,8 +44,8 @@ export class StepReports {
   readonly #shown: Shown;
   /** The first steps of the unanswered requests, by their agents and addresses. */
   readonly #unanswered = new Map<string, CallingStep>();
-  /** The latest state of each entity, by its agent and key. */
-  readonly #latest = new Map<string, unknown>();
+  /** The latest call of each entity, by its agent and key. */
+  readonly #latest = new Map<string, RecordedCall>();
   /** The last reply that was reported for each request. */
   readonly #reported = new Map<string, string>();
   readonly #runViews = new WeakMap<object, object>();
@@ -56,9 +62,10 @@ export class StepReports {
     const caller = call?.caller;
     const own = caller && `${agent} ${addressOf(caller)}`;
     if (hasCall(step)) {
-      this.#latest.set(entityOf(step), step.call.after);
+      this.#latest.set(entityOf(step), step.call);
       if (own !== undefined) this.#unanswered.set(own, step);
-      if (step.call.after !== step.call.before) reports.push(this.#change(step));
+      const { before, after, rowsBefore, rowsAfter } = step.call;
+      if (after !== before || rowsAfter !== rowsBefore) reports.push(this.#change(step));
     }
     for (const { address, message } of replies) {
       const id = `${agent} ${address}`;
@@ -83,9 +90,11 @@ export class StepReports {
 
   #change(step: CallingStep): StepReport {
     const { definition, call, pointer } = step;
-    const view = () => {
-      const states = this.#statesOf(step, call.after);
-      if (states === undefined || states.after === states.before) return undefined;
+    const view = (reader: AgentDefinition) => {
+      const states = this.#statesOf(step, call, reader);
+      if (states === undefined) return undefined;
+      const parts = [states, ...Object.values(states.rows)];
+      if (parts.every(({ before, after }) => after === before)) return undefined;
       const isMessage = isWorkflow(definition) && call.handler.startsWith("on.");
       const message = isMessage ? asOfClient(call.input as AnyMessage) : undefined;
       const handler = message ? `on.${message.type}` : call.handler;
@@ -102,20 +111,26 @@ export class StepReports {
     const outcome = type === failureType
       ? { failure: { ...typeof code === "string" && { code }, message: String(why) } }
       : { answer: plain(reply) };
-    const after = this.#latest.get(entityOf(first));
-    const view = () => {
-      const states = this.#statesOf(first, after);
+    const latest = this.#latest.get(entityOf(first)) ?? first.call;
+    const view = (reader: AgentDefinition) => {
+      const states = this.#statesOf(first, latest, reader);
       return states && { ...states, request, ...outcome };
     };
     const pointers = [...new Set([first, last])].flatMap(({ pointer }) => pointer ?? []);
     return { request: request.type, pointers, view };
   }
 
-  #statesOf(step: CallingStep, later: unknown): EntityStates | undefined {
+  #statesOf(
+    step: CallingStep,
+    last: RecordedCall,
+    reader: AgentDefinition,
+  ): EntityStates | undefined {
     const { agent, call: { key, from } } = step;
     const before = this.#show(step, step.call.before);
-    const after = this.#show(step, later);
-    if (before === undefined || after === undefined) return undefined;
+    const after = this.#show(step, last.after);
+    // Rows that cannot be upgraded are hidden, as such a state is.
+    const rows = unlessThrown(() => rowsAround(step.call, last, reader));
+    if (before === undefined || after === undefined || rows === undefined) return undefined;
     const sender = this.#world.grid.agents.get(from);
     const isAsker = isAskerType(sender?.type);
     const isFromClient = sender === undefined
@@ -130,6 +145,7 @@ export class StepReports {
       isFromClient,
       before: before.state,
       after: sharingCopy(after.state, before.state),
+      rows,
     };
   }
 
@@ -145,6 +161,13 @@ export class StepReports {
     const shown = fieldsOf(whole).durable;
     return whole && { state: key === undefined ? shown : (shown as Map<string, unknown>).get(key) };
   }
+}
+
+function rowsAround(first: RecordedCall, last: RecordedCall, reader: AgentDefinition) {
+  return mapValues(reader.rows ?? {}, (_, name) => {
+    const before = decodeRows(reader, name, first.rowsBefore);
+    return { before, after: sharingCopy(decodeRows(reader, name, last.rowsAfter), before) };
+  }) as EntityStates["rows"];
 }
 
 /** The line of a failure that says what the invariant was shown. */

@@ -4,6 +4,7 @@
 import type { ActivityDeclarations, ActivityResult } from "../../core/contract/activity.ts";
 import type { DurableOf } from "../../core/contract/activity_types.ts";
 import type { answerTypes, AnyMessage, Protocol, Received } from "../../core/contract/agent.ts";
+import type { CollectionOf, RowId, RowOf } from "../../core/contract/rows.ts";
 import type { StepKind, StepOutcome } from "../../core/contract/step_entries.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { Infer, InferInput } from "../../core/schema/schema.ts";
@@ -22,7 +23,24 @@ export interface EntityStates<G = unknown> {
   readonly before: StateView<G>;
   /** The state afterwards. Every unchanged part, or the whole, is `===` that of `before`. */
   readonly after: StateView<G>;
+  /** By collection, the entity's rows `before` and `after`. Those are `===` if no row has changed. */
+  readonly rows: {
+    readonly [Name in CollectionOf<G>]: {
+      readonly before: RowsView<G, Name>;
+      readonly after: RowsView<G, Name>;
+    };
+  };
 }
+
+/**
+ * The rows of one entity in a collection, in the order of their ids.
+ *
+ * @internal
+ */
+export type RowsView<G, Name> = readonly {
+  readonly id: RowId;
+  readonly row: DeepReadonly<RowOf<G, Name>>;
+}[];
 
 /**
  * What `onRequest` gets. `request` is the request or query as its handler got it. It has either an
@@ -40,7 +58,7 @@ export type AnsweredRequest<G = unknown, T extends string = string> =
   );
 
 /**
- * What `onChange` gets: a step that has changed a durable state. `handler` is named as in the
+ * What `onChange` gets: a step that has changed a durable state or rows. `handler` is named as in the
  * definition, such as `on.assign`, `onTimer.expire` or `onResult.charge`. `input` is what it got: a
  * message, a result, answers, a question without an answer, or the key of a timer.
  */

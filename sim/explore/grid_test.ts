@@ -289,3 +289,27 @@ Deno.test("gridSubject(): an invariant sees lines that are printed while its age
   });
   assertMatch(String(verdictOf(subjectOf(counterOf("disk"), silence), noFaults)), /it has printed/);
 });
+
+Deno.test("gridSubject(): invariants see the rows of each state", () => {
+  const log = defineAgent({
+    type: "counter",
+    keyedBy: "amount",
+    protocol: { add: z.object({ id: z.int(), amount: z.int() }), total: z.object({ id: z.int() }) },
+    durable: z.object({}),
+    rows: { adds: { schema: z.object({}) } },
+    on: { add: (_, { id }, ctx) => (ctx.rows.adds.add({}), ctx.reply({ type: "total", id })) },
+  });
+  const once = defineInvariant({
+    doc: "There is at most one row.",
+    always: (view) => assertLess(view.rows(log, "1", "adds").length, 2, "it has two rows"),
+  });
+  const messages = [{
+    message: { type: "add", id: "{id}", amount: 1 },
+    answers: ["total"],
+    judged: false,
+  }];
+  const violationOf = (requests: number) =>
+    explore(subjectOf(log, once, { messages, retryMs: undefined }, requests), noFaults).violation;
+  assertEquals(violationOf(1), undefined);
+  assertMatch(violationOf(2)?.what, /two rows/);
+});

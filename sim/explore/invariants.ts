@@ -11,6 +11,7 @@ import { typesIn } from "../world/definitions.ts";
 import type { FailureCause } from "../world/failure.ts";
 import { Interner } from "./numbered.ts";
 import type { BoxState } from "./state.ts";
+import { noRowTexts } from "../checks/row_texts.ts";
 
 /** What invariants may read in a state of the grid. */
 export interface Visible {
@@ -76,6 +77,8 @@ export class ExploredInvariants {
       },
       observe: () => {},
       inspect: (agent) => this.#inspect(own, agent),
+      rowsOf: (agent) =>
+        own.flatMap(({ agents }) => agents.get(agent)?.rows ?? [])[0] ?? noRowTexts,
     };
     const values = copyData(this.#memories.get(memories).values);
     const fail = ({ text, mismatch }: FailureCause) => violated(text, mismatch);

@@ -22,6 +22,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
 import { isForClient } from "../world/failure.ts";
 import { Interner } from "./numbered.ts";
+import { type RowTexts, rowTextsOf } from "../checks/row_texts.ts";
 
 /** An input to a running box. For `timer`, the box's clock advances until the next timer is due. */
 type BoxInput = Input | { readonly kind: "timer" };
@@ -29,6 +30,8 @@ type BoxInput = Input | { readonly kind: "timer" };
 export interface AgentCopy {
   readonly status: string;
   readonly state: object;
+  /** Undefined unless the agent declares rows. */
+  readonly rows?: RowTexts;
 }
 
 /** A state of a box. Equal states are the same object. */
@@ -307,15 +310,19 @@ class Run {
   /** All agents with their live states, which are not copied. */
   agents(): (AgentCopy & { readonly agent: AgentId })[] {
     return this.host.agents.map((agent) => {
-      const { status = "idle", state = {} } = this.host.inspect(agent) ?? {};
-      return { agent, status, state };
+      const instance = this.host.instanceOf(agent);
+      const { status = "idle", state = {}, definition } = instance ?? {};
+      return { agent, status, state, ...definition?.rows && { rows: rowTextsOf(instance) } };
     });
   }
 
   /** Encodes everything that determines the box's next steps. */
   text(): string {
     const { life, now, host: { timers } } = this;
-    return encodeData([life, now, timers, this.agents(), [...this.images.keys()]]);
+    const agents = this.agents();
+    // Only the stored data have the last id of each collection.
+    const stored = agents.some(({ rows }) => rows) ? this.host.snapshot() : null;
+    return encodeData([life, now, timers, agents, stored, [...this.images.keys()]]);
   }
 
   /**

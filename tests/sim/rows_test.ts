@@ -1,9 +1,9 @@
 // An agent with rows under the simulator's own clients and checks, as `ovid sim` runs it.
 
-import { assert, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../mod.ts";
-import { simulate, SimulationError } from "../../sim/mod.ts";
+import { defineInvariant, simulate, SimulationError } from "../../sim/mod.ts";
 
 const key = z.string();
 
@@ -72,4 +72,102 @@ Deno.test("canary: a row that depends on a variable of its module fails the run"
 Deno.test("a story shows each row that a step adds", async () => {
   const report = await failureOf((_, count) => (assert(count === 0, "second"), "first"));
   assertMatch(report, /=> rows.messages.add 1 \{"text":"first"\}; answer posted/);
+});
+
+/** An account keeps the sum of its entries in its state. A faulty one edits an entry, and not the sum. */
+const accountOf = (isFaulty: boolean) =>
+  defineAgent({
+    type: "account",
+    keyedBy: "key",
+    protocol: {
+      book: z.object({ key, cents: z.int().min(1).max(99) }),
+      booked: z.object({ id: z.int() }),
+      double: z.object({ key, id: z.int() }),
+      close: z.object({ key }),
+    },
+    requests: { book: "booked", double: null, close: null },
+    durable: z.object({ sum: z.int().default(0) }),
+    rows: { entries: { schema: z.object({ cents: z.int() }) } },
+    on: {
+      book({ durable }, { cents }, ctx) {
+        // No client can guess the ids that follow this one.
+        if (durable.sum === 0) ctx.rows.entries.put(7_654_321, { cents: 0 });
+        ctx.update({ sum: durable.sum + cents });
+        return { id: ctx.rows.entries.add({ cents }) };
+      },
+      double({ durable }, { id }, ctx) {
+        const { cents } = ctx.rows.entries.get(id) ?? {};
+        if (!cents || cents > 99) return;
+        ctx.note("found");
+        ctx.rows.entries.put(id, { cents: 2 * cents });
+        if (!isFaulty) ctx.update({ sum: durable.sum + cents });
+      },
+      close: (_, __, ctx) => ctx.delete(),
+    },
+  });
+
+const sumOf = (entries) => entries.reduce((sum, { row }) => sum + row.cents, 0);
+
+const checks = {
+  always: (account) => ({
+    always(view) {
+      for (const [key, { sum }] of view.entities(account)) {
+        if (sumOf(view.rows(account, key, "entries")) !== sum) throw new Error(`${key} is off`);
+      }
+    },
+  }),
+  onChange: (agent) => ({
+    agent,
+    onChange({ key, before, after, rows: { entries } }) {
+      const sums = [entries.before, entries.after].map(sumOf);
+      if (sums[0] !== (before?.sum ?? 0) || sums[1] !== (after?.sum ?? 0)) {
+        throw new Error(`${key} is off`);
+      }
+    },
+  }),
+};
+
+function simulateAccounts(isFaulty: boolean, home: object, ...parts) {
+  const type = accountOf(isFaulty);
+  const invariants = parts.map((partOf) => defineInvariant({ doc: "It holds.", ...partOf(type) }));
+  const grid = { agents: { accounts: { type, ...home } }, simulation: { invariants } };
+  return simulate(grid, { runs: 3, shrink: false });
+}
+
+for (const [where, home] of Object.entries(homes)) {
+  Deno.test(`invariants see the rows of each step, on ${where}`, async () => {
+    await simulateAccounts(false, home, checks.always, checks.onChange);
+  });
+
+  for (const [name, check] of Object.entries(checks).slice(0, "box" in home ? 2 : 1)) {
+    Deno.test(`canary: ${name} notices a wrong row, on ${where}`, async () => {
+      const failing = () => simulateAccounts(true, home, check);
+      const { message } = await assertRejects(failing, SimulationError, "is off");
+      assertMatch(message, /in this state:.*rows\.entries.*"cents".*What happened/s);
+    });
+  }
+}
+
+Deno.test("a request that changes no row shows the same rows before and after", async () => {
+  const outcomes = new Set();
+  await simulateAccounts(false, homes["one box"], (agent) => ({
+    agent,
+    onRequest: {
+      double({ before, after, rows: { entries } }) {
+        outcomes.add(`${before === after} ${entries.before === entries.after}`);
+      },
+    },
+  }));
+  assertEquals(outcomes, new Set(["true true", "false false"]));
+});
+
+Deno.test("an invariant that names an unknown collection is told the known ones", async () => {
+  const check = (account) => ({ always: (view) => void view.rows(account, "a", "entry") });
+  const failing = () => simulateAccounts(false, homes["one box"], check);
+  await assertRejects(failing, SimulationError, 'rows "entry": expected one of entries');
+});
+
+Deno.test("generated clients name the rows whose ids they were given", async () => {
+  const { reached } = await simulateAccounts(false, homes["one box"]);
+  assertGreater(reached["note.found"], 10);
 });

@@ -192,7 +192,7 @@ export class SimulatedBox {
 
   /** What checkers may see of the box's agents; undefined while the box is down. */
   get agents():
-    | Pick<Host, "declaredBy" | "inspect" | "stateOf" | "timers" | "observer">
+    | Pick<Host, "declaredBy" | "inspect" | "instanceOf" | "stateOf" | "timers" | "observer">
     | undefined {
     return this.#life?.host ?? this.#booting;
   }

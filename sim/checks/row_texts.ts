@@ -1,0 +1,77 @@
+// Copies the rows that entities own out of a running agent, for the rig and for invariants. A copy
+// has the stored texts, so that code of a later version can decode the rows of an earlier one.
+
+import type { AgentDefinition } from "../../core/contract/definition.ts";
+import type { RowId } from "../../core/contract/rows.ts";
+import type { AgentInstance } from "../../core/host/handlers/instance.ts";
+import { ownedRowsIn } from "../../core/host/records/owned_rows.ts";
+import type { AgentData } from "../../core/host/store/overlay.ts";
+import { outsideHandlers } from "../../core/in_handlers.ts";
+import { rowKeyOf } from "../../core/store.ts";
+import { sharingCopy } from "./sharing_copy.ts";
+
+/** The rows of one entity: by collection, and in the order of their ids. */
+export type OwnTexts = ReadonlyMap<string, ReadonlyMap<RowId, string>>;
+
+/** The rows of an agent or a shard, by the keys of their entities. */
+export type RowTexts = ReadonlyMap<string, OwnTexts>;
+
+export const noRowTexts: RowTexts = new Map();
+
+type Holder = Pick<AgentInstance, "data" | "diskRows">;
+
+/** The latest copy of each agent's rows, which holds until the agent's next record. */
+const copies = new WeakMap<AgentData, { readonly position: number; readonly texts: RowTexts }>();
+
+/** All rows of an agent, also those that are not committed yet. Copies share their equal parts. */
+export function rowTextsOf(instance: Holder | undefined): RowTexts {
+  const data = instance?.data;
+  if (!instance || !data?.hasOwned) return noRowTexts;
+  const known = copies.get(data);
+  if (known?.position === data.position) return known.texts;
+  const texts = sharingCopy(read(instance, data), known?.texts);
+  copies.set(data, { position: data.position, texts });
+  return texts;
+}
+
+/** As {@linkcode rowTextsOf}, for one entity; undefined if it has no rows. */
+export function ownTextsOf(instance: Holder | undefined, key: string): OwnTexts | undefined {
+  return instance?.data?.hasOwned ? read(instance, instance.data, key).get(key) : undefined;
+}
+
+function read({ diskRows }: Holder, { rows }: AgentData, key?: string): RowTexts {
+  const source = {
+    allKeys: (from: string, limit: number) => rows.keys("entity", from, limit),
+    rowOf: (key: string) => rows.get("entity", rowKeyOf(key)),
+  };
+  const texts = new Map<string, Map<string, Map<RowId, string>>>();
+  const reads = diskRows?.reads ?? 0;
+  // Outside handlers, a damaged store shows its true rows.
+  outsideHandlers(() => {
+    for (const { owner, collection, id, text } of ownedRowsIn(source, key)) {
+      texts.getOrInsertComputed(owner, () => new Map())
+        .getOrInsertComputed(collection, () => new Map()).set(id, text());
+    }
+  });
+  // A host ends its step after many reads, so counting these would change the run.
+  if (diskRows !== undefined) diskRows.reads = reads;
+  return texts;
+}
+
+/** Says why an agent has no rows of this name; undefined if it has. */
+export function validateCollection({ rows = {} }: AgentDefinition, name: string) {
+  if (Object.hasOwn(rows, name)) return undefined;
+  const known = Object.keys(rows).join(", ");
+  const advice = known === "" ? "the agent declares no rows" : `expected one of ${known}`;
+  return `Cannot read the rows ${JSON.stringify(name)}: ${advice}`;
+}
+
+/** The rows of a collection, as the handlers of `definition` would read them. */
+export function decodeRows(
+  definition: AgentDefinition,
+  name: string,
+  texts: OwnTexts | undefined,
+): { id: RowId; row: unknown }[] {
+  const codec = definition.derived?.rowCodecs?.get(name);
+  return Array.from(texts?.get(name) ?? [], ([id, text]) => ({ id, row: codec?.decode(text) }));
+}
