@@ -17,6 +17,8 @@ import { applierName } from "../../../sim/world/staging.ts";
 import { World } from "../../../sim/world/world.ts";
 import { written } from "../../rigs/change.ts";
 import { Stepper } from "../../rigs/stepper.ts";
+import { groupOf, roleOf } from "../../../core/grid/parts.ts";
+import { backUp } from "../../rigs/backup.ts";
 
 export interface Placement {
   /** Sends messages at once, and returns their answers. */
@@ -30,6 +32,10 @@ export interface Placement {
   phase?(): string | undefined;
   /** The store, if the test decides when it is written. */
   store?(): Store;
+  /** The data of each shard, on each of its boxes. */
+  copies(): KeyedData[][];
+  /** Copies all disks. The result crashes all boxes, and starts them on those copies. */
+  backUp(): () => void;
   deploy(definition: AgentDefinition): void;
   /** Applies the next grid, and returns whether there was one. */
   change(): boolean;
@@ -89,10 +95,23 @@ export const onHost = (
     },
     phase: () => phase,
     store: () => agent.data.store,
+    copies: () => [[agent.data]],
+    backUp() {
+      const image = { ...agent.image, records: [...agent.image.records] };
+      const restoreStores = (stores as MapStores).backUp();
+      return () => {
+        restoreStores();
+        agent.image = { ...image, records: [...image.records] };
+        restart();
+      };
+    },
     deploy: restart,
     change: () => false,
   };
 };
+
+/** How soon `disturb` restarts a box. */
+export const restartMsMax = 3;
 
 /** The caches of simulated boxes hold a few entities, and are flushed after a few changes. */
 export const inGrids = (...places: object[]): Place => (definition, random) =>
@@ -107,8 +126,17 @@ export class SimulatedPlacement implements Placement {
   readonly #others: Record<string, AgentDefinition>;
   #changes = 0;
 
-  /** @param others Further agents by their names, which are always in the same place as `items`. */
-  constructor(places: readonly object[], definition: AgentDefinition, random: Random, others = {}) {
+  /**
+   * @param others Further agents by their names, which are always in the same place as `items`.
+   * @param newStores Makes the stores of a box, in place of the simulator's.
+   */
+  constructor(
+    places: readonly object[],
+    definition: AgentDefinition,
+    random: Random,
+    others = {},
+    newStores?: () => MapStores,
+  ) {
     [this.#places, this.#random, this.#others] = [places, random, others];
     this.#plan(definition);
     const { operator } = this.#world = new World({
@@ -123,7 +151,14 @@ export class SimulatedPlacement implements Placement {
     // The operator would hide `indexing`, and ask again.
     const take = operator.take.bind(operator);
     operator.take = ({ code, ...answer }) => take({ ...answer, hiddenCode: code });
+    for (const box of newStores ? this.#stages.all.boxes : []) {
+      this.#world.dataOn(box).stores = newStores();
+    }
     this.#world.start();
+  }
+
+  get world(): World {
+    return this.#world;
   }
 
   send(messages: readonly AnyMessage[]): AnyMessage[] {
@@ -171,11 +206,41 @@ export class SimulatedPlacement implements Placement {
     const world = this.#world;
     const box = pick(this.#random, world.grid.boxes);
     if (this.#random() < 0.5) {
-      return world.at(world.now + 3 * this.#random(), () => world.restart(box));
+      return world.at(world.now + restartMsMax * this.#random(), () => world.restart(box));
     }
     // A leader that is cut off keeps its memory, with steps that are never committed.
     for (const other of world.grid.boxes) if (other !== box) world.cut(box, other);
     world.at(world.now + 1500, () => world.heal());
+  }
+
+  copies(): KeyedData[][] {
+    const world = this.#world;
+    const holders = world.grid.agents.values().flatMap(({ id, type }) => {
+      const { replicaStore, ownData } = world.hostOf(id)?.instanceOf(id) ?? {};
+      const data = id === "items" && roleOf(type) === undefined ? ownData : replicaStore?.data;
+      return data === undefined ? [] : [{ id, data }];
+    });
+    return Array.from(
+      Map.groupBy(holders, ({ id }) => groupOf(id)).values(),
+      (group) => group.map(({ data }) => data),
+    );
+  }
+
+  /** Crashes all boxes, and starts them again when no message is under way any more. */
+  crashAll(): void {
+    const world = this.#world;
+    for (const box of world.grid.boxes) world.crash(box);
+    world.runFor(50);
+    world.start();
+  }
+
+  backUp(): () => void {
+    const restore = backUp(this.#world, this.#world.grid.boxes);
+    return () => {
+      // A restart that `disturb` has planned must not start a box before its disk is back.
+      this.wait(restartMsMax);
+      restore();
+    };
   }
 
   deploy(definition: AgentDefinition): void {

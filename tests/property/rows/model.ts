@@ -3,7 +3,7 @@
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { collections, type Operation } from "./owners.ts";
 
-const compare = (a, b) =>
+export const compare = (a, b) =>
   typeof a !== typeof b ? (typeof a === "number" ? -1 : 1) : a < b ? -1 : a > b ? 1 : 0;
 
 const isWithin = (id, { gt, gte, lt, lte }) =>
@@ -53,6 +53,16 @@ export class Owner {
     return this.collections.getOrInsertComputed(name, () => new Collection());
   }
 
+  /** A copy in which each row's `at` is higher by `shift`, as after an upgrade. */
+  copy(shift = 0): Owner {
+    const copy = Object.assign(new Owner(), { exists: this.exists, serial: this.serial });
+    for (const [name, { rows, last }] of this.collections) {
+      copy.of(name).last = last;
+      for (const [id, row] of rows) copy.of(name).rows.set(id, { ...row, at: row.at + shift });
+    }
+    return copy;
+  }
+
   run(operations: readonly Operation[]): unknown[] {
     return operations.map(([method, name, ...given]) => {
       if (method === "add" || method === "put") this.exists = true;
@@ -96,16 +106,30 @@ export function drawRead(random: Random, owner: Owner): Operation {
   ]);
 }
 
-/** @param nextText Gives each row a text of its own. */
-export function drawScript(random: Random, owner: Owner, nextText: () => string): Operation[] {
+export const kinds = ["mail", "note", "", null];
+export const labels = ["red", "green", "blue"];
+export const words = ["alpha", "alps", "beta", "gamma"];
+
+/** Each row has a text of its own, which begins with its number. */
+export function drawRow(random: Random, number: number) {
+  const some = (all: string[]) => all.filter(() => random() < 0.3);
+  return {
+    text: [`text ${number}.`, ...some(words)].join(" "),
+    kind: pick(random, kinds),
+    at: randomInteger(random, -3, 12),
+    labels: some(labels),
+  };
+}
+
+export function drawScript(random: Random, owner: Owner, nextRow: () => object): Operation[] {
   return Array.from({ length: randomInteger(random, 1, 6) }, () => {
     const name = pick(random, collections);
     const collection = owner.of(name);
     const several = (draw) => Array.from({ length: randomInteger(random, 1, 12) }, draw);
     const chance = random();
-    if (chance < 0.25) return several(() => ["add", name, { text: nextText() }]);
+    if (chance < 0.25) return several(() => ["add", name, nextRow()]);
     if (chance < 0.45) {
-      return several(() => ["put", name, drawId(random, collection), { text: nextText() }]);
+      return several(() => ["put", name, drawId(random, collection), nextRow()]);
     }
     if (chance < 0.57) return [["delete", name, drawId(random, collection)]];
     if (chance < 0.68) return [["delete", name, drawRange(random, collection)]];

@@ -14,9 +14,24 @@ function run(operations: Operation[], ctx) {
   );
 }
 
+/** How much the steps of all versions up to this one add to a row's `at`. Only even versions have a step. */
+export const shiftOf = (version: number): number => Math.floor(version / 2);
+
 /** From version 2 on, a row has one more field. */
 export function ownersOf(version = 1) {
-  const schema = z.object({ text: z.string(), ...version > 1 && { later: z.int().optional() } });
+  const schema = z.object({
+    text: z.string(),
+    kind: z.string().nullable(),
+    at: z.number(),
+    labels: z.array(z.string()),
+    ...version > 1 && { later: z.int().optional() },
+  });
+  const upgrade = Object.fromEntries(
+    Array.from(
+      { length: shiftOf(version) },
+      (_, index) => [2 * index + 2, (old) => ({ ...old, at: old.at + 1 })],
+    ),
+  );
   const script = z.object({ key: z.string(), operations: z.array(z.any()) });
   return defineAgent({
     type: "owner",
@@ -31,7 +46,9 @@ export function ownersOf(version = 1) {
     queries: { read: "results" },
     durable: z.object({ serial: z.int().default(0) }),
     index: ({ serial }) => ({ serial }),
-    rows: Object.fromEntries(collections.map((name) => [name, { schema }])),
+    rows: Object.fromEntries(
+      collections.map((name) => [name, { schema, ...version > 1 && { upgrade } }]),
+    ),
     on: {
       write({ durable: { serial } }, { operations, end }, ctx) {
         const results = run(operations, ctx);
