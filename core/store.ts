@@ -85,8 +85,11 @@ export interface Store extends StoreReader {
   readonly awaitsSalvage?: boolean;
   /** Makes all changes durable, or none. This blocks, so only a start uses it; later a driver writes. */
   commit(changes: readonly RowChange[]): void;
-  /** Calls `read` with the index of its entities. An error of a store that `read` throws counts as damage. */
-  readIndex<T>(read: (index: StoreIndex) => T): T;
+  /**
+   * Calls `read` with the index of its entities, or of a collection of rows. An error of a store that `read` throws
+   * counts as damage.
+   */
+  readIndex<T>(read: (index: StoreIndex) => T, collection?: string): T;
 }
 
 /**

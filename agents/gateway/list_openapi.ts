@@ -1,11 +1,11 @@
 // The parameters and the bodies of lists, counts and sums, for the OpenAPI document.
 
-import { sortableFieldsOf } from "../../core/contract/sortable.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { indexLimits, indexNamesOf } from "../../core/contract/index_fields.ts";
 import { pageLimits } from "../../core/messages/inspection.ts";
 import { type Operators, queryLimits, rangeOperators } from "../../core/messages/list_query.ts";
-import { isQueryOption, type ListOperation, listOperations } from "./lists.ts";
+import { isQueryOption, type ListOperation, listOperations, rowOperations } from "./lists.ts";
+import { listOptionsOf, ownRowFields } from "../../core/contract/rows.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -62,6 +62,12 @@ const objectOf = (required: Fields, optional: Fields = {}): Fields => (
   { type: "object", required: Object.keys(required), properties: { ...required, ...optional } }
 );
 
+const stringOrNumber = { type: ["string", "number"] };
+const owners = {
+  description: "The entity whose rows are wanted, or several; default: all",
+  anyOf: [stringOrNumber, { ...objectOf({ in: arrayOf(stringOrNumber) }), ...closed }],
+};
+
 const parameterOf = ([name, { description, ...schema }]: readonly [string, Fields]): Fields => ({
   name,
   in: "query",
@@ -91,26 +97,30 @@ export function describePlainList(): ListDescription {
 /**
  * Describes the paths below `/AGENT/entities`, each with the `body` of its POST. Options that the
  * agent cannot serve are omitted.
+ *
+ * @param rows Set for the paths of a collection.
  */
 export function describeListOperations(
   definition: AgentDefinition,
   asks: readonly AskSchemas[],
+  rows?: { readonly name: string; readonly schema: Fields },
 ): Record<ListOperation, ListDescription & { readonly body: Fields }> {
-  const sortable = sortableFieldsOf(definition);
+  const { sortable, hasSearch } = listOptionsOf(definition, rows?.name);
+  const items = rows === undefined ? "entities" : "rows";
   const { inBody, inQuery } = optionSchemasOf(sortable, asks);
   const lacks: Fields = {
-    search: definition.search === undefined,
+    search: !hasSearch,
     orderBy: sortable.length === 0,
     ask: asks.length === 0,
   };
-  const where = whereSchemaOf(definition);
+  const where = whereSchemaOf(rows ? ownRowFields : indexNamesOf(definition) ?? [], sortable);
   const filter = whereParameter(
     "FIELD=VALUE. Repeat FIELD.in=VALUE for any of several values, FIELD.not=VALUE for none of them, " +
       `and FIELD.all=VALUE for all. A sortable field also has .${rangeOperators.join(", .")}`,
     { anyOf: [text, arrayOf(text)] },
   );
   const describe = (operation: ListOperation, description: string, result: Fields) => {
-    const names = listOperations[operation].filter((name) => !lacks[name]);
+    const names = (rows ? rowOperations : listOperations)[operation].filter((name) => !lacks[name]);
     const own =
       { list: {}, count: {}, countBy: { limit: valuesMax }, sum: { field: summed } }[operation];
     const options = Object.fromEntries(names.map((name) => [name, { ...inBody, ...own }[name]]));
@@ -118,27 +128,35 @@ export function describeListOperations(
       description,
       parameters: [
         filter,
-        ...names.filter((name) => isQueryOption(name, definition))
+        ...names.filter((name) => rows || isQueryOption(name, definition))
           .map((name) => parameterOf([name, { ...inQuery, ...own }[name]])),
       ],
       body: {
-        ...objectOf("field" in options ? { field } : {}, { where, ...options }),
+        ...objectOf("field" in options ? { field } : {}, {
+          ...rows && { key: owners },
+          where,
+          ...options,
+        }),
         ...closed,
       },
       result,
     };
   };
   return {
-    list: describe("list", "A page of entities, by sortable fields or by key.", pageOf(asks)),
-    count: describe("count", "The number of entities that match.", objectOf({ count })),
+    list: describe(
+      "list",
+      `A page of ${items}, by sortable fields or by key.`,
+      pageOf(asks, rows?.schema),
+    ),
+    count: describe("count", `The number of ${items} that match.`, objectOf({ count })),
     countBy: describe(
       "countBy",
-      "The number of matching entities for each value of a field, the largest first.",
+      `The number of matching ${items} for each value of a field, the largest first.`,
       objectOf({ counts: arrayOf(objectOf({ value: scalar, count })) }),
     ),
     sum: describe(
       "sum",
-      "The sum of a field's numbers over the entities that match.",
+      `The sum of a field's numbers over the ${items} that match.`,
       objectOf({ sum: { type: "number" } }),
     ),
   };
@@ -179,9 +197,8 @@ function optionSchemasOf(
   };
 }
 
-function whereSchemaOf(definition: AgentDefinition): Fields {
-  const sortable = sortableFieldsOf(definition);
-  const bound = { type: ["string", "number"] };
+function whereSchemaOf(known: readonly string[], sortable: readonly string[]): Fields {
+  const bound = stringOrNumber;
   const any = { ...arrayOf(scalar), maxItems: queryLimits.in };
   const ofValues = {
     in: any,
@@ -200,7 +217,7 @@ function whereSchemaOf(definition: AgentDefinition): Fields {
     const properties = hasRanges ? operands : ofValues;
     return { anyOf: [scalar, { type: "object", properties, minProperties: 1, ...closed }] };
   };
-  const names = [...indexNamesOf(definition) ?? [], ...sortable];
+  const names = [...known, ...sortable];
   return {
     type: "object",
     description: "Conditions on fields of the index. An array matches by any of its elements",
@@ -212,16 +229,18 @@ function whereSchemaOf(definition: AgentDefinition): Fields {
   };
 }
 
-function pageOf(asks: readonly AskSchemas[]): Fields {
+/** @param row The schema of a row, for a page of rows. */
+function pageOf(asks: readonly AskSchemas[], row?: Fields): Fields {
   const index = { type: "object", additionalProperties: { anyOf: [scalar, arrayOf(scalar)] } };
   const answer = { description: 'The answer to "ask"', anyOf: asks.map(({ answer }) => answer) };
   const failed = {
     ...arrayOf(objectOf({ key: text, code: text, why: text })),
     description: 'With "partial": the entities that the page lacks; omitted if it is whole',
   };
-  return objectOf({
-    entities: arrayOf(objectOf({ key: text, index }, asks.length > 0 ? { answer } : {})),
-  }, {
+  const items = row === undefined
+    ? { entities: arrayOf(objectOf({ key: text, index }, asks.length > 0 ? { answer } : {})) }
+    : { rows: arrayOf(objectOf({ key: text, id: stringOrNumber, row })) };
+  return objectOf(items, {
     failed,
     next: { ...text, description: "Missing on the last page. An earlier one may be short" },
   });

@@ -127,13 +127,14 @@ function pageAnswer(
   const failed = (question && lost ? [...page.failed ?? [], ...lost] : page.failed)?.map(
     shownFailure,
   );
-  const option = "partial=true to the path /entities/list";
+  const name = query.rows === undefined ? "entities" : "rows";
+  const option = `partial=true${name === "rows" ? "" : " to the path /entities/list"}`;
   const lack = query.partial
     ? undefined
     : describeIncomplete({ items, ...failed && { failed } }, option);
   if (lack !== undefined) return errorAnswer(500, lack, true, { code: "incomplete" });
   const others = JSON.stringify({ failed, next }).slice(1, -1);
-  return { status: 200, body: `{"entities":[${texts.join()}]${others && `,${others}`}}` };
+  return { status: 200, body: `{"${name}":[${texts.join()}]${others && `,${others}`}}` };
 }
 
 function countAnswer({ progress, field, limit, isSum }: OpenCount): GatewayAnswer {

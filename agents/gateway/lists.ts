@@ -1,7 +1,8 @@
 // Reads the requests for lists, counts and sums of the agents that the attr `list` names.
 //
 // At `/AGENT/entities`, every parameter but `limit` and `after` is a field of the index, and a field may have any name.
-// The further options therefore have paths of their own below it.
+// The further options therefore have paths of their own below it. A collection of rows has the same paths below
+// `/AGENT/rows/NAME`, if the agent's `fromClients` names it, since a list shows whole rows.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
@@ -31,6 +32,8 @@ import { invalid, pathOf, type RouteTarget, targetOf } from "./routes.ts";
 import type { GatewayContext, GatewayQuestion } from "./state.ts";
 import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
 import { validateOptions } from "../../core/text/option_table.ts";
+import { clientNameOfRows } from "../../core/contract/rows.ts";
+import { withKeyCondition } from "../../core/messages/list_query.ts";
 
 /** The part of the path after the agent. */
 export const listName = "entities";
@@ -41,6 +44,11 @@ export const listOperations = {
   count: ["search"],
   countBy: ["field", "search", "limit"],
   sum: ["field", "search"],
+} as const;
+
+export const rowOperations = {
+  ...listOperations,
+  list: ["search", "orderBy", "limit", "after", "offset", "partial"],
 } as const;
 
 export type ListOperation = keyof typeof listOperations;
@@ -62,8 +70,30 @@ function mayHaveField(definition: AgentDefinition, field: string): boolean {
     (literalFieldsOf(source) ?? source.split(/[^\w$]+/)).includes(field);
 }
 
-export const listPathOf = (agent: string, operation: string): string =>
-  `${pathOf(agent, listName)}/${operation}`;
+/** @param rows The collection; undefined for the entities. */
+export const listPathOf = (agent: string, operation: string, rows?: string): string =>
+  `${
+    rows === undefined ? pathOf(agent, listName) : `${pathOf(agent, "rows")}/${rows}`
+  }/${operation}`;
+
+/** The collections that an agent lets HTTP callers list. */
+export function exposedRowsOf({ fromClients = [] }: AgentDefinition): string[] {
+  const start = clientNameOfRows("");
+  return fromClients.filter((name) => name.startsWith(start))
+    .map((name) => name.slice(start.length));
+}
+
+/** An agent, and the collection that a path names. */
+type ListTarget = RouteTarget & { readonly rows?: string };
+
+/** What the start of a path lists; undefined if it names no list. */
+function listTargetOf(start: string, ctx: GatewayContext): ListTarget | undefined {
+  const target = targetOf(start, ctx);
+  if (target !== undefined) return target.name === listName ? target : undefined;
+  const last = start.lastIndexOf("/");
+  const owner = targetOf(start.slice(0, last), ctx);
+  return owner?.name === "rows" ? { ...owner, rows: start.slice(last + 1) } : undefined;
+}
 
 /** The queries that a list may ask: those that have a path of their own. */
 export const askableIn = (definition: AgentDefinition): Exposed[] =>
@@ -106,27 +136,32 @@ function plainListOf(
   return { ...question, hint };
 }
 
-/** Reads a request for a path below `/AGENT/entities`; undefined for any other path. */
+/** Reads a request for a path below `/AGENT/entities` or `/AGENT/rows/NAME`; undefined for any other path. */
 export function operationQuestionOf(
   request: HttpRequest,
   ctx: GatewayContext,
 ): GatewayQuestion | GatewayAnswer | undefined {
   const { method, path, query } = request;
   const last = path.lastIndexOf("/");
-  const target = targetOf(path.slice(0, last), ctx);
-  if (target?.name !== listName) return undefined;
+  const target = listTargetOf(path.slice(0, last), ctx);
+  if (target === undefined) return undefined;
   if (!ctx.attrs.list.includes(target.agent)) return notListed(target);
+  const { rows } = target;
+  if (rows !== undefined && !exposedRowsOf(target.definition).includes(rows)) {
+    const why = `name ${quote(clientNameOfRows(rows))} in its fromClients`;
+    return errorAnswer(404, `Cannot list the rows of ${quote(target.agent)}: ${why}`, true);
+  }
   const operation = path.slice(last + 1);
   if (!isOperation(operation)) {
     return notFound(
       path,
-      Object.keys(listOperations).map((each) => listPathOf(target.agent, each)),
+      Object.keys(listOperations).map((each) => listPathOf(target.agent, each, rows)),
     );
   }
-  const names: readonly string[] = listOperations[operation];
+  const names: readonly string[] = (rows === undefined ? listOperations : rowOperations)[operation];
   if (method === "GET" || method === "HEAD") {
     const isOption = (name: string) =>
-      names.includes(name) && isQueryOption(name, target.definition);
+      names.includes(name) && (rows !== undefined || isQueryOption(name, target.definition));
     const syntax = { isOption, operators: textOperators };
     const question = questionOfQuery(query, target, operation, syntax);
     if ("status" in question || isOption("search")) return question;
@@ -137,10 +172,13 @@ export function operationQuestionOf(
   if (query !== "") return invalid("query", "a POST takes all options in its body");
   const body = request.body === "" ? { fields: {} } : readBody(request, { code: "invalid" });
   if (body.refusal !== undefined) return body.refusal;
-  const known = Object.fromEntries(["where", ...names].map((name) => [name, true]));
+  const filters = rows === undefined ? ["where"] : ["key", "where"];
+  const known = Object.fromEntries([...filters, ...names].map((name) => [name, true]));
   const unknown = validateOptions(body.fields, known);
   if (unknown !== undefined) return invalid("body", unknown);
-  return questionOfOptions(body.fields, target, operation, "body");
+  const options = withKeyCondition(body.fields);
+  if (typeof options === "string") return invalid("body", `key: ${options}`, "key");
+  return questionOfOptions(options, target, operation, "body");
 }
 
 const isOperation = (name: string): name is ListOperation => Object.hasOwn(listOperations, name);
@@ -156,7 +194,7 @@ interface QuerySyntax {
 
 function questionOfQuery(
   query: string,
-  target: RouteTarget,
+  target: ListTarget,
   operation: ListOperation,
   syntax: QuerySyntax,
 ): GatewayQuestion | GatewayAnswer {
@@ -222,7 +260,7 @@ function adviceOnRepeated(name: string, isOption: boolean): string {
 
 function questionOfOptions(
   options: Options,
-  { agent, definition }: RouteTarget,
+  { agent, definition, rows }: ListTarget,
   operation: ListOperation,
   source: "query" | "body",
 ): GatewayQuestion | GatewayAnswer {
@@ -235,7 +273,11 @@ function questionOfOptions(
   if (problem !== undefined) return invalid(source, problem.why, problem.field);
   const { field, ...others } = options;
   const query = operation === "sum" ? { ...others, sum: String(field) } : options;
-  const listing = beginListing(type, query, isWorkflow(definition));
+  const listing = beginListing(
+    type,
+    { ...query, ...rows !== undefined && { rows } },
+    isWorkflow(definition),
+  );
   const exposed = { type, kind: "query", answer: resultType } as const;
   return { agent, exposed, fields: nextMessageOf(listing), listing };
 }

@@ -10,7 +10,7 @@ import { childTypes } from "../../core/workflow/protocol.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";
 import { started } from "./streams.ts";
 import { describeListOperations, describePlainList, type ListDescription } from "./list_openapi.ts";
-import { askableIn, listName, listPathOf } from "./lists.ts";
+import { askableIn, exposedRowsOf, listName, listPathOf } from "./lists.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -107,7 +107,22 @@ export function openApiOf(
       const event = eventSchemaOf(definition, nameOf);
       add("get", eventsName, streamOf(definition, event, listed.includes(agent)));
     }
-    if (!listed.includes(agent) || definition.index === undefined) continue;
+    if (!listed.includes(agent)) continue;
+    const addLists = (all: ReturnType<typeof describeListOperations>, rows?: string) => {
+      for (const [name, described] of Object.entries(all)) {
+        const path = listPathOf(agent, name, rows);
+        const get = listOf(name, described);
+        const id = `${rows === undefined ? listName : `rows_${rows}`}_${name}`;
+        add("get", `${id}_get`, get, path);
+        add("post", id, withBody(get, described.body), path);
+      }
+    };
+    for (const name of exposedRowsOf(definition)) {
+      const own = addSchema(schemas, `${agent}.rows.${name}`, definition.rows?.[name]?.schema);
+      const rows = { name, schema: { $ref: referenceTo(own) } };
+      addLists(describeListOperations(definition, [], rows), name);
+    }
+    if (definition.index === undefined) continue;
     add("get", listName, listOf(listName, describePlainList()));
     // An exposed agent of a composite keeps its paths.
     if (agents.has(`${agent}/${listName}`)) continue;
@@ -115,12 +130,7 @@ export function openApiOf(
       query: askSchemaOf(fieldsOf(schemas.get(nameOf(type))), type, definition.keyedBy ?? ""),
       answer: { $ref: referenceTo(nameOf(answer)) },
     }));
-    for (const [name, described] of Object.entries(describeListOperations(definition, asks))) {
-      const path = listPathOf(agent, name);
-      const get = listOf(name, described);
-      add("get", `${listName}_${name}_get`, get, path);
-      add("post", `${listName}_${name}`, withBody(get, described.body), path);
-    }
+    addLists(describeListOperations(definition, asks));
   }
   const versions = Array.from(agents, ([agent, { version }]) => `${agent} ${version}`);
   return {

@@ -31,6 +31,7 @@ import {
 } from "../../transport/identity.ts";
 import type { Guest } from "../box_options.ts";
 import { RecentMap } from "../recent_map.ts";
+import { clientNameOfRows } from "../../core/contract/rows.ts";
 
 /** Receives the mail for a client. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;
@@ -220,7 +221,7 @@ export class ClientTable {
 
   /** Why a client may not ask this question of core/messages/inspection.ts; undefined if it may. */
   #validateInspector(
-    { from, message: { type } }: Envelope,
+    { from, message: { type, rows } }: Envelope,
     receiver: Receiver,
   ): string | undefined {
     const proof = this.#proofOf(from);
@@ -231,9 +232,12 @@ export class ClientTable {
     if (this.#clients.get(from)?.operator && validateOperator(proof) === undefined) {
       return undefined;
     }
-    return takesSubscribers(this.#options.definitions.get(receiver.type) ?? {})
-      ? validateRight(proof, "write")
-      : "the agent takes nothing from clients";
+    const definition = this.#options.definitions.get(receiver.type) ?? {};
+    if (!takesSubscribers(definition)) return "the agent takes nothing from clients";
+    // A list shows whole rows, which a query that clients may not send would otherwise guard.
+    const name = typeof rows === "string" && clientNameOfRows(rows.slice(0, claimLengthMax));
+    if (name && !isOpen(definition, name)) return `fromClients does not name "${name}"`;
+    return validateRight(proof, "write");
   }
 
   #proofOf(client: AgentId): Caller {

@@ -4,7 +4,7 @@
 
 import { fromFileUrl, join } from "@std/path";
 import { declarationOf } from "../../core/contract/activity.ts";
-import type { AgentDefinition, FieldCode } from "../../core/contract/definition.ts";
+import type { AgentDefinition, IndexSource } from "../../core/contract/definition.ts";
 import { isOwnIndex } from "../../core/contract/index_fields.ts";
 import { withDerived } from "../../core/contract/own_parts.ts";
 import { digestOf } from "../../core/data/digest.ts";
@@ -42,7 +42,8 @@ export async function withSurroundings(
   });
   const replayed = Object.entries(definition.derived?.replayed ?? {});
   const isAnalysedNow = queued.length + replayed.length > 0;
-  if (!hasIndex && !isAnalysedNow) return definition;
+  const collections = [...definition.derived?.rowIndexes ?? []];
+  if (!hasIndex && !isAnalysedNow && collections.length === 0) return definition;
   const [code, reach] = await Promise.all([read(), import("./reach/analysis.ts")]);
   const surroundings = surroundingsOf(code, env ?? unlessThrown(() => Deno.env.toObject()) ?? {});
   const { exact, locale } = surroundings;
@@ -54,16 +55,19 @@ export async function withSurroundings(
     return code === undefined || code.isSelfContained ? [] : [[name, code.digest]];
   }));
   const applyDigests = replayed.map(([name, own]) => analysis?.codeOf(own, [name], false).digest);
-  let fields = hasIndex ? analysis?.fieldsOf(definition) : undefined;
-  const indexSource = {
-    exact,
-    locale,
-    fields: (): ReadonlyMap<string, FieldCode> => fields ??= analyse().fieldsOf(definition),
+  const sourceOf = (indexed: AgentDefinition, path?: readonly string[]): IndexSource => {
+    let fields = analysis?.fieldsOf(indexed, path);
+    return { exact, locale, fields: () => fields ??= analyse().fieldsOf(indexed, path) };
   };
+  const rowIndexes = new Map(collections.map(([name, indexed]) => {
+    const indexSource = sourceOf(indexed, ["rows", name]);
+    return [name, { ...indexed, ...withDerived(indexed, { indexSource }) }];
+  }));
   return Object.freeze({
     ...definition,
     ...withDerived(definition, {
-      ...hasIndex && { indexSource },
+      ...hasIndex && { indexSource: sourceOf(definition) },
+      ...collections.length > 0 && { rowIndexes },
       ...replayed.length > 0 && { applyDigest: digestOf(applyDigests) },
       queueDigests,
     }),

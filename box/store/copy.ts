@@ -130,7 +130,7 @@ export class StoreCopy implements Disposable {
       if (this.#hasListTables) {
         // The source may have been migrated during the copy, which then has some of the old rows.
         while (deleteOldIndexRows(listParts, database));
-        createListTables(database);
+        createListTables(loadCommitParts(), database);
       }
       for (const table of tables) {
         database.exec(
@@ -258,7 +258,9 @@ function markInFile(path: string, lost: readonly LostRow[], emptied: readonly Ta
   database.exec("begin");
   for (const table of emptied) {
     database.exec(`delete from ${table}; delete from ${table}_checksums`);
-    if (table === "indexed" && hasListTables(database)) createListTables(database);
+    if (table === "indexed" && hasListTables(database)) {
+      createListTables(loadCommitParts(), database);
+    }
   }
   for (const [table, rows] of Map.groupBy(lost, ([table]) => table)) {
     for (const start of [`${table} set value = '',`, `${table}_checksums set`]) {

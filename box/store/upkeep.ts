@@ -180,7 +180,8 @@ export class StoreUpkeep {
       const isDue = () =>
         host.stored.has(data) && !this.#repairs.has(agent) && !(data.group && data.damage);
       try {
-        let at: ScrubCursor | null = { tables: [...tables, ...scrubbedListTables], from: "" };
+        const listTables = scrubbedListTables([...data.collections.used.keys()]);
+        let at: ScrubCursor | null = { tables: [...tables, ...listTables], from: "" };
         while (at !== null && isDue()) {
           const begunAt = clock.now();
           at = await this.#folder.scrub(data.store.name, at);

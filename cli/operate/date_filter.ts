@@ -15,17 +15,17 @@ import { UsageError } from "../shell/command.ts";
 
 type Where = NonNullable<Filter["where"]>;
 
-/** Whether an index field holds times in milliseconds. */
-export type HasTimes = (field: string) => Promise<boolean>;
+/** Whether a field holds times in milliseconds, in the index of the entities or of a collection. */
+export type HasTimes = (field: string, rows?: string) => Promise<boolean>;
 
 const isRefusal = (error: unknown, code: string): boolean =>
   error instanceof OperationError && error.code === code;
 
 /** Returns a function that asks an agent whether a field holds times, and caches the answer. */
 export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: AbortSignal): HasTimes {
-  const hasAny = async (where: Where) => {
+  const hasAny = async (where: Where, rows: string | undefined) => {
     const page = await fillPage(
-      { where, limit: 1 },
+      { where, rows, limit: 1 },
       (step): Promise<Page<EntitySummary>> =>
         client.inspect("ovid.list", step, { signal }).catch((error) => {
           // An agent that is closed to clients forbids `ovid.list`, so try the operator's list.
@@ -35,12 +35,12 @@ export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: Abort
     );
     return page.items.length > 0;
   };
-  const ask = async (field: string) => {
+  const ask = async (field: string, rows?: string) => {
     try {
-      if (await hasAny({ [field]: timeRange })) return true;
-      if (await hasAny({})) return false;
+      if (await hasAny({ [field]: timeRange }, rows)) return true;
+      if (await hasAny({}, rows)) return false;
       // An agent without entities shows that a field is numeric only by refusing a string for it.
-      return await hasAny({ [field]: { gte: "1970-01-01" } }).catch((error) =>
+      return await hasAny({ [field]: { gte: "1970-01-01" } }, rows).catch((error) =>
         isRefusal(error, "invalid")
       );
     } catch (error) {
@@ -50,12 +50,12 @@ export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: Abort
     }
   };
   const known = new Map<string, Promise<boolean>>();
-  return (field) => known.getOrInsertComputed(field, ask);
+  return (field, rows) => known.getOrInsertComputed(`${rows} ${field}`, () => ask(field, rows));
 }
 
 /** Returns `question` with the dates in its filter converted to milliseconds. */
 export async function resolveDates<T extends object>(question: T, hasTimes: HasTimes): Promise<T> {
-  const { where, asText }: Filter = question;
+  const { where, asText, rows }: Filter = question;
   if (where === undefined || !asText) return question;
   const resolved = { ...where };
   for (const [field, wanted] of Object.entries(where)) {
@@ -63,7 +63,7 @@ export async function resolveDates<T extends object>(question: T, hasTimes: HasT
     const { not, ...others } = operators;
     const excluded = not === undefined ? [] : operatorsOf(not).in ?? [];
     const hasDate = [...Object.values(others).flat(), ...excluded].some(looksLikeDate);
-    if (!hasDate || !await hasTimes(field)) continue;
+    if (!hasDate || !await hasTimes(field, rows)) continue;
     resolved[field] = {
       ...rangeOf(field, others),
       ...excluded.length > 0 && { not: rangeOf(field, { in: excluded }) },

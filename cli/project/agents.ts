@@ -105,6 +105,7 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Index", indexed?.length === 0 ? [unnamed] : indexed ?? []);
   section("Sortable", sortedNamesOf(definition));
   section("Search", hasSearch ? ["a list can find its entities by words"] : []);
+  section("Rows", Object.keys(definition.rows ?? {}));
   section("Unique", definition.unique ?? []);
   section(
     "Activities",

@@ -66,7 +66,7 @@ export function dataToCheck(
         ...readingAhead(view),
         name,
         commit: refuse,
-        readIndex: (read) => view.readIndex(read),
+        readIndex: (read, collection) => view.readIndex(read, collection),
       };
     });
   const storage = readOnlyStorage({ open: viewOf, view: refuse });

@@ -48,9 +48,11 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
   alternatives: [
     ...["failing", "order-by", "fields", "ask", "partial"].map((flag) => [...totalFlags, flag]),
     [...totalFlags, "offset", "after"],
+    ...["failing", "fields", "ask"].map((flag) => ["rows", flag]),
     ["count", "sum", "limit"],
   ],
   flags: {
+    "--rows NAME": "Take the rows of this collection; --where key=KEY takes those of one entity",
     "--where CONDITION": "Take only those whose index meets this condition; repeat it for more",
     "--search TEXT": "Take only those whose text has all these words; the last one is a prefix",
     "--failing":
@@ -115,12 +117,12 @@ function warnOfStrayCharacters(call: ParsedArguments): void {
 async function countLines(
   { agent, ask }: OperatorClient,
   call: ParsedArguments,
-  { where, search, asText, limit }: ListQuery,
+  { rows, where, search, asText, limit }: ListQuery,
   report: (count: number) => void,
 ): Promise<string[]> {
   const by = call.value("count-by");
   const sum = call.value("sum");
-  const question = { where, search, asText, by, sum };
+  const question = { rows, where, search, asText, by, sum };
   const all = await countAll(question, (step) => ask("ovid.count", step), report);
   if (all.count === 0) warnOfStrayCharacters(call);
   if (sum !== undefined) return [JSON.stringify(call.has("json") ? { sum: all.sum } : all.sum)];
@@ -130,7 +132,7 @@ async function countLines(
   const counts = largestCounts(all, limit);
   if (call.has("json")) return [JSON.stringify({ counts })];
   if (counts.length === 0) {
-    return [`${agent} has no such entities with a value for ${pastable(by)}`];
+    return [`${agent} has no such ${nounOf(call)} with a value for ${pastable(by)}`];
   }
   return [
     ...inColumns([[by, "COUNT"], ...counts.map(({ value, count }) => [cellOf(value), `${count}`])]),
@@ -147,14 +149,17 @@ function listLines(
 ): string[] {
   const { items, failed = [], next } = page;
   if (items.length + failed.length === 0) warnOfStrayCharacters(call);
-  if (call.has("json")) return [JSON.stringify({ entities: items, failed: page.failed, next })];
+  const noun = nounOf(call);
+  if (call.has("json")) return [JSON.stringify({ [noun]: items, failed: page.failed, next })];
   const example = failed[0] ?? items.find(({ failing }) => failing) ?? items[0];
   if (example === undefined) {
     const filters = givenFlags(call, ["where", "search", "after", "offset", "failing"]);
-    if (filters.length === 0) return [`${agent} has no entities`];
-    return [`${agent} has no such entities`, `To list all: ${lineOf("entities")}`];
+    if (filters.length === 0) return [`${agent} has no ${noun}`];
+    const all = lineOf("entities", [], repeatFlags(call, ["rows"]));
+    return [`${agent} has no such ${noun}`, `To list all: ${all}`];
   }
   const kept = repeatFlags(call, [
+    "rows",
     "where",
     "search",
     "order-by",
@@ -165,11 +170,19 @@ function listLines(
     "partial",
   ]);
   return [
-    ...items.length > 0 ? [...tableOf(items), ""] : [],
+    ...items.length > 0 ? [...(noun === "rows" ? tableOfRows : tableOf)(items), ""] : [],
     ...failed.length > 0 ? [...tableOfFailed(failed), ""] : [],
     `To see one: ${lineOf("entity", [example.key])}`,
     ...next ? [`To list more: ${lineOf("entities", [], [...kept, "--after", next])}`] : [],
   ];
+}
+
+const nounOf = (call: ParsedArguments): string =>
+  call.value("rows") === undefined ? "entities" : "rows";
+
+function tableOfRows(rows: readonly EntitySummary[]): string[] {
+  const cells = rows.map(({ key, id, row }) => [pastable(key), cellOf(id), JSON.stringify(row)]);
+  return inColumns([["KEY", "ID", "ROW"], ...cells]);
 }
 
 function tableOfFailed(failed: readonly FailedEntity[]): string[] {

@@ -35,6 +35,7 @@ export function readEntityQuery(call: ParsedArguments): ListQuery {
     ? undefined
     : readFlag("order-by", () => parseOrdering(order));
   const query = {
+    rows: call.value("rows"),
     where: readFlag("where", () => whereOf(conditions)),
     asText: true,
     search: call.value("search"),

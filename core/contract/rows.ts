@@ -1,7 +1,11 @@
 // The rows that an entity owns, as its handlers see them.
 
-import type { Data } from "../data/data.ts";
+import type { Data, DeepReadonly } from "../data/data.ts";
 import type { Infer, InferInput, Schema } from "../schema/schema.ts";
+import type { IndexedFields } from "./index_fields.ts";
+import { type SortableEntry, sortableFieldsOf } from "./sortable.ts";
+import type { SearchText } from "./search_text.ts";
+import { ownValue } from "../data/record.ts";
 
 /** One collection in an agent's `rows`. */
 export interface RowsDefinition {
@@ -9,24 +13,94 @@ export interface RowsDefinition {
   readonly schema: Schema<unknown>;
   /** The steps that convert a stored row, by the agent's `version`, as `upgrade` does for the state. */
   readonly upgrade?: { readonly [version: number]: { step(old: Data): object }["step"] };
+  /** The fields by which a list finds a row, beside `key` and `id`. The rules are those of an agent's `index`. */
+  index?(row: never): IndexedFields;
+  /** The fields that a list can order by, and filter by a range. `id` always is. An entry may name `key` and `id`. */
+  readonly sortable?: readonly SortableEntry[];
+  /** The text of a row that a list can search. */
+  search?(row: never): SearchText;
 }
+
+/** The fields that the index of each row has: the key of its entity, and its id. */
+export const ownRowFields: readonly string[] = ["key", "id"];
+
+/** What an agent declares of its lists. */
+export interface ListedAgent {
+  readonly sortable?: readonly SortableEntry[] | undefined;
+  readonly search?: unknown;
+  readonly rows?: { readonly [name: string]: Omit<ListedAgent, "rows"> } | undefined;
+}
+
+/** By what a list of an agent's entities, or of one of its collections, can order and search. */
+export function listOptionsOf(
+  agent: ListedAgent,
+  collection: string | undefined,
+): { readonly sortable: string[]; readonly hasSearch: boolean } {
+  const listed = collection === undefined ? agent : ownValue(agent.rows ?? {}, collection) ?? {};
+  const sortable = new Set([...sortableFieldsOf(listed), ...listed === agent ? [] : ["id"]]);
+  return { sortable: [...sortable], hasSearch: listed.search !== undefined };
+}
+
+/** The name under which `fromClients` lets clients list a collection. */
+export const clientNameOfRows = (collection: string): string => `rows.${collection}`;
+
+/** A row with the key of its entity, and its id. */
+export type ListedRow<Row = Record<string, unknown>> = {
+  readonly key: string;
+  readonly id: RowId;
+  readonly row: Row;
+};
 
 /** @internal */
 export type RowsDefinitions = { readonly [name: string]: RowsDefinition };
+
+/**
+ * The option `rows`, in which the schema of each collection types its functions.
+ *
+ * @internal
+ */
+export type RowsOption<Schemas> = {
+  readonly [Name in keyof Schemas]:
+    & { readonly schema: Schemas[Name] }
+    & Pick<RowsDefinition, "upgrade">
+    & {
+      index?(row: RowOfSchema<Schemas[Name]>): IndexedFields;
+      search?(row: RowOfSchema<Schemas[Name]>): SearchText;
+      readonly sortable?: readonly (FieldName | readonly [FieldName, ...FieldName[]])[];
+    };
+};
+
+/** @internal */
+type RowOfSchema<S> = S extends Schema<unknown> ? DeepReadonly<Infer<S>> : never;
+
+/**
+ * Any string. The literals make the compiler keep those that an author writes.
+ *
+ * @internal
+ */
+type FieldName = "key" | "id" | (string & Record<never, never>);
+
+/** @internal */
+export type RowSchemas = { readonly [name: string]: Schema<unknown> };
 
 /**
  * What `rows` adds to a handler's context.
  *
  * @internal
  */
-export type RowsContext<Rows extends RowsDefinitions> = [keyof Rows] extends [never] ? unknown : {
+export type RowsContext<Schemas extends RowSchemas> = [keyof Schemas] extends [never] ? unknown : {
   /** The collections of the handler's entity. */
   readonly rows: {
-    readonly [Name in keyof Rows]: RowCollection<
-      Infer<Rows[Name]["schema"]>,
-      InferInput<Rows[Name]["schema"]>
+    readonly [Name in keyof Schemas]: RowCollection<
+      Infer<Schemas[Name]>,
+      InferInput<Schemas[Name]>
     >;
   };
+};
+
+/** @internal */
+export type SchemasOf<Rows extends RowsDefinitions> = {
+  readonly [Name in keyof Rows]: Rows[Name]["schema"];
 };
 
 /**
@@ -34,10 +108,14 @@ export type RowsContext<Rows extends RowsDefinitions> = [keyof Rows] extends [ne
  *
  * @internal
  */
-export type WithRows<Rows> = [keyof Rows] extends [never] ? unknown : { readonly "~rows"?: Rows };
+export type WithRows<Written> = Written extends { readonly rows: infer Rows }
+  ? { readonly "~rows"?: Rows }
+  : unknown;
 
 /** @internal */
-type RowsOf<G> = "~rows" extends keyof G ? NonNullable<G["~rows"]> : RowsDefinitions;
+export type RowsOf<G> = string extends keyof G ? RowsDefinitions
+  : "~rows" extends keyof G ? NonNullable<G["~rows"]>
+  : RowsDefinitions;
 
 /**
  * The names of the collections of the definition `G`.
@@ -51,10 +129,11 @@ export type CollectionOf<G> = keyof RowsOf<G> & string;
  *
  * @internal
  */
-export type RowOf<G, Name> = "~rows" extends keyof G
-  ? RowsOf<G>[Name & keyof RowsOf<G>] extends { readonly schema: infer S extends Schema<unknown> }
-    ? Infer<S>
-  : never
+export type RowOf<G, Name> = string extends keyof G ? Record<string, unknown>
+  : "~rows" extends keyof G
+    ? RowsOf<G>[Name & keyof RowsOf<G>] extends { readonly schema: infer S extends Schema<unknown> }
+      ? Infer<S>
+    : never
   : Record<string, unknown>;
 
 /** Numbers sort before strings. */

@@ -6,9 +6,18 @@ import type { RowsDefinition } from "../contract/rows.ts";
 import { fieldsOf, isObject } from "../data/record.ts";
 import { RowSchema } from "../schema/updates/row_schema.ts";
 import { updateParts } from "../schema/updates/updates.ts";
-import { validateOptions } from "../text/option_table.ts";
+import { type OptionTable, validateOptions } from "../text/option_table.ts";
 import { pureParts } from "./pure_parts.ts";
 import { upgradeParts, validateUpgrade } from "./upgrade_steps.ts";
+import { rowIndexOf, validateRowIndex } from "./row_index.ts";
+
+const rowsOptions: OptionTable<RowsDefinition> = {
+  schema: true,
+  upgrade: true,
+  index: true,
+  sortable: true,
+  search: true,
+};
 
 /** Describes what is wrong with `rows`; undefined if nothing is. */
 export function validateRows(
@@ -31,7 +40,7 @@ export function validateRows(
     if (!isSchema(fieldsOf(collection).schema)) {
       return `rows.${name} needs the schema of a row, as in ${name}: { schema: z.object({ text: z.string() }) }`;
     }
-    const problem = validateOptions(collection, { schema: true, upgrade: true }) ??
+    const problem = validateOptions(collection, rowsOptions) ?? validateRowIndex(collection) ??
       validateUpgrade(standInFor(definition, collection));
     if (problem !== undefined) return `rows.${name}: ${problem}`;
   }
@@ -43,12 +52,15 @@ const standInFor = ({ type, version }: AgentDefinition, { upgrade }: RowsDefinit
 
 export function rowsParts(definition: AgentDefinition): Partial<AgentDefinition> {
   if (definition.rows === undefined) return {};
+  const rowIndexes = new Map<string, AgentDefinition>();
   const codecs = Object.entries(definition.rows).map(([name, collection]) => {
     const standIn = standInFor(definition, collection);
     Object.assign(standIn, upgradeParts(standIn));
     Object.assign(standIn, pureParts(standIn));
     Object.assign(standIn, updateParts(standIn, collection.schema));
+    const indexed = rowIndexOf(collection, standIn);
+    if (indexed !== undefined) rowIndexes.set(name, indexed);
     return [name, new RowSchema(collection.schema, standIn)] as const;
   });
-  return withDerived(definition, { rowCodecs: new Map(codecs) });
+  return withDerived(definition, { rowCodecs: new Map(codecs), rowIndexes });
 }

@@ -13,6 +13,7 @@ import { parseCursor } from "./cursor.ts";
 import { type Filter, type Ordering, validateQuery } from "./list_query.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
+import type { RowId } from "../contract/rows.ts";
 
 /** Whether each is a request or a query. All but the first two need the right to control. */
 export const inspections = {
@@ -160,6 +161,8 @@ export interface Results {
     readonly sortable?: readonly string[];
     /** Set if the agent declares `search`. */
     readonly hasSearch?: true;
+    /** With `sortable`: the names of the agent's collections of rows, if it has any. */
+    readonly collections?: readonly string[];
   };
   /** `correction` answers `set`, if the entity exists. */
   "ovid.entity": EntityView & { readonly correction?: CorrectionPreview };
@@ -276,6 +279,9 @@ export type CountPlace = {
 
 export type EntitySummary = ItemAnswer & {
   readonly key: string;
+  /** In a list of rows, these take the place of all other fields. Maps, Sets and the like are written as in a snapshot. */
+  readonly id?: RowId;
+  readonly row?: Json;
   /** Missing if the agent has no `index`. */
   readonly index?: IndexedFields;
   /** Work of it that has an error. A failure that a handler has taken counts only in a run that has failed. */
@@ -351,6 +357,8 @@ export type EntityView = TimelineView & {
   /** The whole value, if the question has named one. */
   readonly value?: Json;
   readonly index?: IndexedFields;
+  /** How many rows it has in each collection, if the agent has any. */
+  readonly rows?: Readonly<Record<string, number>>;
   /** The entity's pending work. Work with an error comes first. */
   readonly work: readonly WorkView[];
   readonly hasMoreWork?: true;

@@ -2,8 +2,9 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { indexLimits, type IndexValue, validateIndexValue } from "../contract/index_fields.ts";
-import { isFields } from "../data/data.ts";
+import { type Fields, isFields } from "../data/data.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
+import { entityKeyOf } from "../definitions/entities.ts";
 
 export const queryLimits = {
   /** The values of `in`, and those of `all`. */
@@ -41,6 +42,8 @@ export type Operators = RangeBounds<string | number> & {
 };
 
 export type Filter = {
+  /** A collection, whose rows are wanted in place of the entities. The field `key` then names their entities. */
+  readonly rows?: string | undefined;
   readonly where?: { readonly [field: string]: IndexValue | Operators | undefined } | undefined;
   /** Words that the text of an entity must all have. The last one is a prefix. */
   readonly search?: string | undefined;
@@ -54,6 +57,10 @@ export type Ordering = { readonly [field: string]: "asc" | "desc" };
 const quote = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 const validators = [
+  [
+    "rows",
+    (rows: unknown) => typeof rows === "string" ? undefined : "expected a collection's name",
+  ],
   ["where", validateWhere],
   ["search", validateSearch],
   ["orderBy", validateOrdering],
@@ -69,6 +76,10 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
       : validate(question[option], question.asText === true);
     if (problem !== undefined) return invalidAt(option, problem);
   }
+  const ofEntities = ["ask", "fields", "prefix", "failing"].find((option) => question[option]);
+  if (question.rows !== undefined && ofEntities !== undefined) {
+    return invalidAt(ofEntities, 'it is for entities, so leave it out of a list with "rows"');
+  }
   if (!Number.isInteger(offset) || Number(offset) < 0 || Number(offset) > queryLimits.offset) {
     return invalidAt(
       "offset",
@@ -81,6 +92,20 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
   if (typeof partial !== "boolean") return invalidAt("partial", "expected true or false");
   if (ask === undefined || (isFields(ask) && typeof ask.type === "string")) return undefined;
   return invalidAt("ask", 'expected a query without its key, such as { type: "get" }');
+}
+
+/** The options of a list of rows, with `key` as a condition in `where`. A string says what is wrong with `key`. */
+export function withKeyCondition(options: Readonly<Fields>): Readonly<Fields> | string {
+  if (!("key" in options)) return options;
+  const { key, ...others } = options;
+  const { where = {} } = others;
+  if (!isFields(where)) return others;
+  if ("key" in where) return 'give it either here or in "where"';
+  const keys = isFields(key) && Object.keys(key).join() === "in" ? key.in : [key];
+  const texts = Array.isArray(keys) ? Array.from(keys, entityKeyOf) : [undefined];
+  // A key that is undefined by mistake must not stand for all entities.
+  if (!texts.includes(undefined)) return { ...others, where: { ...where, key: { in: texts } } };
+  return "expected the key of an entity, or { in: [...] }. Leave it out for all entities";
 }
 
 function validateSearch(search: unknown): string | undefined {

@@ -6,6 +6,7 @@ import type { IndexField } from "../contract/index_types.ts";
 import type { EntityList, FailedEntity, Paging } from "./inspection.ts";
 import type { AgentAnswer, Declared, ProtocolOf } from "./client_types.ts";
 import type { RangeBounds } from "./list_query.ts";
+import type { ListedRow, RowId, RowOf, RowsOf } from "../contract/rows.ts";
 
 /**
  * A type that a definition carries. An untyped protocol has every key, and carries nothing.
@@ -180,3 +181,58 @@ export type PageOf<A, K, F = FieldOf<A>> = [K] extends [string] ? AnsweredList<
     K extends keyof Declared<ProtocolOf<A>> ? AgentAnswer<ProtocolOf<A>, K> : AnyMessage
   >
   : EntityList<Narrowed<IndexOf<A>, F>>;
+
+/**
+ * The collection `R` of agent `A`, as if it were an agent whose entities are its rows. Without `R`, the agent itself.
+ *
+ * @internal
+ */
+export type ListedOf<A, R> = [R] extends [string]
+  ? "~rows" extends keyof A ? string extends keyof A ? Protocol
+    : CollectionAsAgent<RowsOf<A>[R & keyof RowsOf<A>]>
+  : Protocol
+  : A;
+
+/** @internal */
+type CollectionAsAgent<Collection> = {
+  readonly "~index": (Collection extends { index(row: never): infer Index } ? Index : unknown) & {
+    readonly key: string;
+    readonly id: RowId;
+  };
+  readonly "~lists": {
+    readonly sortable:
+      | "id"
+      | (Collection extends { sortable: readonly (infer Entry)[] } ? LastOf<Entry> : never);
+    readonly search: "search" extends keyof Collection ? true : false;
+  };
+};
+
+/** @internal */
+type LastOf<Entry> = Entry extends readonly [...unknown[], infer Last] ? Last
+  : Entry extends readonly (infer Any)[] ? Any
+  : Entry;
+
+/**
+ * Turns a list or a count into one of rows.
+ *
+ * @internal
+ */
+export type RowOptions<R> = {
+  /** The collection whose rows are wanted; default: the entities themselves. */
+  readonly rows?: R;
+  /** With `rows`: the entity that owns them, or several; default: all. */
+  readonly key?: [R] extends [string] ? string | number | AnyOf<string | number> : never;
+};
+
+/** A page of a list with `rows`. */
+export type RowList<Row = Record<string, unknown>> = {
+  /** Each row with the key of its entity, and its id. */
+  readonly rows: readonly ListedRow<Row>[];
+  /** With `partial`: the entities that have a row which cannot be read; usually undefined. */
+  readonly failed?: readonly FailedEntity[] | undefined;
+  /** The `after` for the next page; undefined at the end. */
+  readonly next?: string | undefined;
+};
+
+/** @internal */
+export type ListResult<A, K, F, R> = [R] extends [string] ? RowList<RowOf<A, R>> : PageOf<A, K, F>;

@@ -23,7 +23,10 @@ export const listAsks = { "ovid.list": resultType, "ovid.count": resultType } as
 
 /** For each kind of these steps, a made-up result for the preview of a repair. */
 export const sampleResults: Readonly<Record<ListMethod, Json>> = {
-  list: { entities: [{ key: "sample", index: {}, answer: {} }] },
+  list: {
+    entities: [{ key: "sample", index: {}, answer: {} }],
+    rows: [{ key: "sample", id: 1, row: {} }],
+  },
   count: 1,
   countBy: [{ value: "sample", count: 1 }],
   sum: 1,

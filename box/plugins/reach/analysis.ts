@@ -68,15 +68,19 @@ export class Analysis {
     this.#plainNames = new Set(languageNames.values().filter((name) => !isHidden(name)));
   }
 
-  /** The code of each field of the index, of {@linkcode anyField}, and of {@linkcode searchField}. */
-  fieldsOf(definition: AgentDefinition): Map<string, FieldCode> {
+  /**
+   * The code of each field of the index, of {@linkcode anyField}, and of {@linkcode searchField}.
+   *
+   * @param path Where the agent's definition has these options, if they are a collection's.
+   */
+  fieldsOf(definition: AgentDefinition, path: readonly string[] = []): Map<string, FieldCode> {
     const index = parseFunction(indexSourceOf(definition));
     const names = index && fieldNamesOf(index);
     const hasInput = definition.derived?.inputIndexSource !== undefined;
     const fields = new Map([anyField, ...names ?? []].map((field) => {
       const narrow = (code: FunctionNode) =>
         names === undefined ? code : narrowedToField(code, field);
-      const code = this.#codeOf(index && narrow(index), { path: ["index"], narrow });
+      const code = this.#codeOf(index && narrow(index), { path: [...path, "index"], narrow });
       if (!hasInput || code.reads?.length === 0) return [field, code];
       const input = inputOptions.map((name) =>
         this.#digestOfOption({ path: [name] }) ?? this.#digestOfAll()
@@ -84,7 +88,7 @@ export class Analysis {
       return [field, { ...code, digest: digestOf([code.digest, input]), isSelfContained: false }];
     }));
     if (definition.search === undefined) return fields;
-    return fields.set(searchField, this.codeOf(definition.search, ["search"]));
+    return fields.set(searchField, this.codeOf(definition.search, [...path, "search"]));
   }
 
   /**

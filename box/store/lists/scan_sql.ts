@@ -2,7 +2,6 @@
 // `cross join` fixes the order of the tables. Each value is a parameter, and never part of the text.
 
 import { missingSortKey } from "../../../core/data/sort_key.ts";
-import { wordsPrefix } from "../../../core/host/index/index_rows.ts";
 import {
   type Candidates,
   type FieldCondition,
@@ -17,6 +16,8 @@ import type { TokenQuery } from "./token_query.ts";
 
 /** What a scan needs to know of the tables. */
 export interface ListSchema {
+  /** What comes before the key in a `words` row. */
+  readonly wordsPrefix: string;
   fieldOf(name: string): ListField | undefined;
   tokenQueryOf(terms: readonly SearchTerm[]): TokenQuery;
 }
@@ -174,6 +175,7 @@ export class ScanSql {
           ? `instr(w.value, ${this.bind(patternOf(term))})`
           : `(${term.anyOf.map(hasAll).join(" or ") || "false"})`
       ).join(" and ");
-    return `(select ${hasAll(terms)} from indexed w where w.key = '${wordsPrefix}' || v.key)`;
+    const prefix = this.bind(this.#schema.wordsPrefix);
+    return `(select ${hasAll(terms)} from indexed w where w.key = ${prefix} || v.key)`;
   }
 }

@@ -10,7 +10,10 @@
 import type { Database } from "../database.ts";
 import type { ListParts } from "./update.ts";
 
-export const scrubbedListTables = ["list_entity", "list_text", "list_tally"] as const;
+/** The tables to check. Those of a collection are named with a space and the collection. */
+export const scrubbedListTables = (collections: readonly string[]): string[] =>
+  ["", ...collections.map((collection) => ` ${collection}`)]
+    .flatMap((index) => ["list_entity", "list_text", "list_tally"].map((table) => table + index));
 
 export const listScrubParts = { scrubListSlice, scrubEntities, scrubTallies };
 
@@ -18,15 +21,17 @@ export type ListScrubParts = ListParts & typeof listScrubParts;
 
 /** Checks one slice of a table, and returns where the next begins; undefined after the last. */
 function scrubListSlice(
-  parts: ListScrubParts,
-  database: Database,
-  table: string,
+  allParts: ListScrubParts,
+  store: Database,
+  name: string,
   from: string,
 ): string | undefined {
+  const [table, collection] = name.split(" ");
+  const [parts, database] = allParts.inIndex(allParts, store, collection);
   const query = (sql: string) => parts.queryOf(database, sql);
   if (!parts.hasListTables(database) || query("select 1 from list_build")().length > 0) return;
   const require = (isRight: boolean) => {
-    if (!isRight) throw new Error(`the table ${table} disagrees with the rows of its index`);
+    if (!isRight) throw new Error(`the table ${name} disagrees with the rows of its index`);
   };
   if (table === "list_tally") return parts.scrubTallies(parts, database, from, require);
   const limit = 256;

@@ -25,6 +25,8 @@ import type { RunQuery } from "../database.ts";
 import { type ListSchema, ScanSql } from "./scan_sql.ts";
 import { type ListField, listLayout, selectField } from "./tables.ts";
 import { type TokenQuery, tokenQueryOf } from "./token_query.ts";
+import { sqlOfCollection } from "./indexes.ts";
+import { indexPrefixOf, wordsPrefix } from "../../../core/host/index/index_rows.ts";
 
 /** The most field names that are remembered. Callers can ask for any number of them. */
 const namesMax = 1024;
@@ -38,6 +40,7 @@ const unfiltered = { conditions: [], terms: [], order: [], from: "" } as const;
 export class SqliteIndex implements StoreIndex, ListSchema {
   readonly version: unknown = this;
   readonly isComplete: boolean;
+  readonly wordsPrefix: string;
   readonly #path: string;
   readonly #query: RunQuery;
   readonly #fields = new Map<string, ListField | undefined>();
@@ -46,10 +49,14 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   /** The fields for which SQLite's own sum has been of no use, and is not tried again. */
   readonly #inexactFields = new Set<string>();
 
-  constructor(path: string, query: RunQuery) {
+  /** @param collection Undefined for the index of the entities. */
+  constructor(path: string, query: RunQuery, collection?: string) {
     this.#path = path;
-    this.#query = query;
-    this.isComplete = query("select 1 from list_build").length === 0;
+    this.#query = collection === undefined
+      ? query
+      : (sql, ...values) => query(sqlOfCollection(sql, collection), ...values);
+    this.wordsPrefix = indexPrefixOf(collection) + wordsPrefix;
+    this.isComplete = this.#query("select 1 from list_build").length === 0;
   }
 
   fieldOf(name: string): ListField | undefined {

@@ -13,6 +13,7 @@
 // These functions are sent to threads as source code, so they must be self-contained.
 
 import type { Database } from "../database.ts";
+import type { ListParts } from "./update.ts";
 
 export const listLayout = {
   /** Fields with higher ids get a column only once they are sortable, and only an order uses it. */
@@ -41,11 +42,23 @@ export function hasListTables(database: Database): boolean {
     undefined;
 }
 
+/** Creates empty tables for all indexes, in place of any that exist. */
+export function createListTables(parts: ListParts, database: Database): void {
+  const collections = parts.collectionsIn(parts, database);
+  for (const collection of [undefined, ...collections]) {
+    parts.createIndexTables(...parts.inIndex(parts, database, collection));
+  }
+  // The entities' tables are filled last, so their `list_build` tells whether all are complete.
+  if (collections.length > 0) {
+    database.exec("delete from list_build; insert into list_build values ('')");
+  }
+}
+
 /**
- * Creates empty tables, in place of any that exist. A tally's `checksum` is the negative of its
- * count, or for a token the sum of its ids.
+ * Creates the empty tables of one index. A tally's `checksum` is the negative of its count, or for a
+ * token the sum of its ids.
  */
-export function createListTables(database: Database): void {
+export function createIndexTables(parts: ListParts, database: Database): void {
   for (const name of ["field", "entity", "value", "tally", "text", "token", "build"]) {
     database.exec(`drop table if exists list_${name}`);
   }
@@ -55,8 +68,10 @@ export function createListTables(database: Database): void {
     create table list_value (field integer, value text, key text, primary key (field, value, key)) without rowid;
     create table list_tally (field integer, value text, count integer, checksum integer, primary key (field, value)) without rowid;
     create table list_text (id integer primary key, key text unique);
-    create table list_build (next text);
-    insert into list_build select '' from indexed where key >= 'fields ' and key < 'fields!' limit 1`);
+    create table list_build (next text)`);
+  database.prepare(`insert into list_build
+    select '' from indexed where key >= ?1 and key < rtrim(?1) || '!' limit 1`)
+    .run(parts.fieldsPrefix);
 }
 
 /**

@@ -75,7 +75,7 @@ function rigOf(format = indexedStoreVersion) {
       store.reader.refresh();
     },
     async scrub() {
-      let at = { tables: [...tables, ...scrubbedListTables], from: "" };
+      let at = { tables: [...tables, ...scrubbedListTables([])], from: "" };
       while (at !== null) at = await stores.scrub(name, at);
     },
     async salvage() {

@@ -8,9 +8,11 @@ import { makeReadJson, stringEnd } from "../../../core/data/json.ts";
 import { compositePrefixOf, makeSortKeyOf } from "../../../core/data/sort_key.ts";
 import { sortKeysOf, summandOf } from "../../../core/host/index/index_entry.ts";
 import {
+  collectionOfIndexRow,
   fieldsPrefix,
   type FieldsRow,
   fieldsRowOf,
+  indexPrefixOf,
   wordsPrefix,
 } from "../../../core/host/index/index_rows.ts";
 import { indexedStoreVersion, metaKey } from "../../../core/host/store/meta.ts";
@@ -23,6 +25,7 @@ import {
   type SqliteModules,
 } from "../database.ts";
 import {
+  createIndexTables,
   createListTables,
   hasListTables,
   type ListField,
@@ -30,15 +33,21 @@ import {
   selectField,
   tokensOf,
 } from "./tables.ts";
+import { collectionsIn, inIndex, sqlOfCollection } from "./indexes.ts";
 
 /** All that these functions need besides the modules. */
 export const listParts = {
+  collectionOfIndexRow,
+  collectionsIn,
   compositePrefixOf,
+  createIndexTables,
   createListTables,
   fieldsPrefix,
   fieldsRowOf,
   hasListTables,
   indexedStoreVersion,
+  indexPrefixOf,
+  inIndex,
   listLayout,
   makeReadJson,
   makeSortKeyOf,
@@ -50,10 +59,12 @@ export const listParts = {
   selectField,
   sortableFieldsOf,
   sortKeysOf,
+  sqlOfCollection,
   stringEnd,
   summandOf,
   tokensOf,
   wordsPrefix,
+  buildIndexTables,
   buildListTables,
   compareEntity,
   entityReaderOf,
@@ -61,6 +72,7 @@ export const listParts = {
   formerRowsOf,
   setsIndexedFormat,
   updateEntities,
+  updateIndexTables,
   updateListTables,
   updateTallies,
   updateTokens,
@@ -122,10 +134,25 @@ function updateListTables(
 ): void {
   if (!parts.hasListTables(database)) {
     if (!changes.some((change) => parts.setsIndexedFormat(parts, change))) return;
-    parts.createListTables(database);
+    parts.createListTables(parts, database);
   }
+  const indexRows = changes.filter((change) => change[0] === "indexed");
+  const byIndex = Map.groupBy(indexRows, (change) => parts.collectionOfIndexRow(change[1]));
+  for (const [collection, own] of byIndex) {
+    parts.updateIndexTables(...parts.inIndex(parts, database, collection), own, rest);
+  }
+}
+
+/** @param changes Those of the rows of one index. */
+function updateIndexTables(
+  parts: ListParts,
+  database: Database,
+  changes: readonly RowChange[],
+  rest: () => void,
+): void {
+  if (!parts.hasListTables(database)) parts.createIndexTables(parts, database);
   const textsOf = (prefix: string): Texts => {
-    const own = changes.filter((change) => change[0] === "indexed" && change[1].startsWith(prefix));
+    const own = changes.filter((change) => change[1].startsWith(prefix));
     // In key order, each page is read and written once. The sort is stable, so the last change wins.
     own.sort((a, b) => a[1] < b[1] ? -1 : a[1] > b[1] ? 1 : 0);
     const texts = new Map<string, string | null>();
@@ -145,6 +172,12 @@ function buildListTables(
   database: Database,
   most: BatchSize = { rows: 16_384, length: 1_000_000 },
 ): boolean {
+  return [...parts.collectionsIn(parts, database), undefined].some((collection) =>
+    parts.buildIndexTables(...parts.inIndex(parts, database, collection), most)
+  );
+}
+
+function buildIndexTables(parts: ListParts, database: Database, most: BatchSize): boolean {
   const query = (sql: string) => parts.queryOf(database, sql);
   if (!parts.hasListTables(database)) return false;
   const [from] = query("select next from list_build")()[0] ?? [];

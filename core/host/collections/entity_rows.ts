@@ -60,6 +60,20 @@ export class EntityRows {
     return this.#head.dead.length > 0;
   }
 
+  hasDeadIn(name: string): boolean {
+    return this.#head.dead.some(([low]) => low.startsWith(`${name} `));
+  }
+
+  /** Whether one of the entity's keys waits for its purge. */
+  isDead(key: string): boolean {
+    return hasKey(this.#head.dead, key);
+  }
+
+  /** What the keys of a collection's rows begin with, after the key of the head. */
+  startOf(name: string): string {
+    return keysOf(name, this.#head.collections.get(name) ?? { life: 0 }).rows;
+  }
+
   count(name: string): number {
     return this.#head.collections.get(name)?.count ?? 0;
   }

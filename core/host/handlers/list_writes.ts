@@ -19,6 +19,8 @@
 //    that entity. Such an answer waits for all writes, as do failures and refusals. So does a
 //    search, since no step compares the words of its entity.
 // 8. Each shard waits for its own part of a list, so the merged page has waited for all of them.
+// 9. A list of the rows of some entities waits for each of those entities, as a query would. A list
+//    of all rows waits for all writes.
 //
 // A step's records are lost or kept together, so only its first and last state of an entity count.
 //
@@ -111,7 +113,7 @@ export class ListWrites {
   }
 
   /** How many writes must be durable before it may be shown which entities a list has. */
-  of({ filter: { conditions, terms }, fields, isOutOfBudget }: ListReads): number {
+  of({ filter: { conditions, terms }, fields, isOutOfBudget }: Required<ListReads>): number {
     if (isOutOfBudget || terms.length > 0) return Infinity;
     this.#compareAllBut(0);
     const moves = this.#moves;

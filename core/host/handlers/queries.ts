@@ -22,7 +22,7 @@ export function answerQuery(
 ): void {
   const { instance, scope } = step;
   const { unsynced: { synced }, options: { grid } } = effects;
-  if (scope?.listReads) {
+  if (scope?.listReads?.filter) {
     instance.listWrites ??= new ListWrites(
       instance,
       instance.writes,
@@ -58,8 +58,9 @@ function latestWriteOf(
   { key, listReads }: Scope,
 ): number | undefined {
   if (key !== undefined) return recentWrites.of(key);
-  if (listReads === undefined || listWrites === undefined) return undefined;
-  let writes = listWrites.of(listReads);
+  if (listReads === undefined || listReads.isOutOfBudget) return undefined;
+  const { filter } = listReads;
+  let writes = filter === undefined ? 0 : listWrites?.of({ ...listReads, filter }) ?? Infinity;
   for (const shown of listReads.shown) writes = Math.max(writes, recentWrites.of(shown));
   return writes;
 }

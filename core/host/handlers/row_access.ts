@@ -20,6 +20,7 @@ import { dataOf, type Step } from "../step.ts";
 import { type EffectTracker, trackEffects } from "./effect_tracker.ts";
 import type { RowCodec } from "../../contract/definition.ts";
 import { type OptionTable, validateOptions } from "../../text/option_table.ts";
+import { checkIndexable } from "../index/row_check.ts";
 
 interface RowStep extends Step {
   readonly tracker: EffectTracker;
@@ -124,6 +125,7 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     const text = this.#codec.encode(step.plainValueOf(row), before);
     const problem = validateValueBytes(text);
     if (problem !== undefined) throw new RangeError(`it is ${problem}`);
+    checkIndexable(step.instance.definition, this.#name, { key, id, text, before });
     // An empty update creates the entity, so that no row is without its owner.
     if (!isDetached && !dataOf(step).entities.has(key)) step.correct({});
     rows.put(this.#name, id, text, before);

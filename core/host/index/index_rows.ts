@@ -12,6 +12,8 @@
 //   unindexed ["word",WORD] KEY      never written or read, only deleted: see `Unindexed.words`
 //
 // An entity's `fields` row determines which other rows it has, except `skipped`.
+//
+// The index of a collection of rows has the same layout, after `rows:NAME:`.
 
 import type { SortableEntry } from "../../contract/sortable.ts";
 import type { IndexedFields } from "../../contract/index_fields.ts";
@@ -22,6 +24,14 @@ export const fieldsPrefix = "fields ";
 export const wordsPrefix = "words ";
 export const projectionPrefix = "projection ";
 export const skippedPrefix = "skipped ";
+
+/** What comes before each key of a collection's index, and nothing for the entities'. Self-contained. */
+export const indexPrefixOf = (collection: string | undefined): string =>
+  collection === undefined ? "" : `rows:${collection}:`;
+
+/** The reverse of {@linkcode indexPrefixOf}, for a whole key. Self-contained. */
+export const collectionOfIndexRow = (key: string): string | undefined =>
+  key.startsWith("rows:") ? key.slice(5, key.indexOf(":", 5)) : undefined;
 
 /** Stands for a missing `fields` row. */
 export const noFields = "{}";

@@ -15,7 +15,7 @@ import { MemoryIndex } from "./memory_index.ts";
 import { presentFields, presentWords, unsearchable } from "./present.ts";
 
 /** Access to the entities' current states, including changes that are not in rows yet. */
-interface Entities {
+export interface RecentSource {
   readonly observer: { recentIndex?: RecentIndex };
   readonly unwrittenKeys: readonly string[];
   isUnwritten(key: string): boolean;
@@ -40,7 +40,7 @@ const wordsLengthMax = 500_000;
 export class RecentIndex {
   /** The recent entities that exist, as they are now. */
   readonly present: MemoryIndex = new MemoryIndex();
-  readonly #entities: Entities;
+  readonly #entities: RecentSource;
   readonly #index: EntityIndex;
   /** The row keys of the recent entities, also of the deleted ones. */
   readonly #rowKeys = new Set<string>();
@@ -54,7 +54,7 @@ export class RecentIndex {
   /** Undefined until a count needs it. */
   #stored: StoredEntries | undefined;
 
-  constructor(entities: Entities, index: EntityIndex) {
+  constructor(entities: RecentSource, index: EntityIndex) {
     this.#entities = entities;
     this.#index = index;
     this.#changed = new Set([...entities.unwrittenKeys, ...index.pendingKeys.map(textOfRowKey)]);
@@ -69,6 +69,11 @@ export class RecentIndex {
   has(rowKey: string): boolean {
     assert(this.#backlog === 0, "update() has finished before a read");
     return this.#rowKeys.size > 0 && this.#rowKeys.has(rowKey);
+  }
+
+  /** Whether an entity has changes that its rows lack. */
+  isUnwritten(key: string): boolean {
+    return this.#entities.isUnwritten(key);
   }
 
   /** Call this when an entity or its index rows may have changed. */
@@ -194,6 +199,6 @@ export class RecentIndex {
 }
 
 /** The recent index of these entities, created on first use. */
-export function recentIndexOf(entities: Entities, index: EntityIndex): RecentIndex {
+export function recentIndexOf(entities: RecentSource, index: EntityIndex): RecentIndex {
   return entities.observer.recentIndex ??= new RecentIndex(entities, index);
 }

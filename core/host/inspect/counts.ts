@@ -11,22 +11,76 @@ import type { ListReads, Step } from "../step.ts";
 import { fieldsIn, filterOf, requirePlace } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { type Found, sharedProblems } from "./pages.ts";
-import { totalsOf } from "./totals.ts";
+import { type StepTotals, totalsOf } from "./totals.ts";
 import { requirePlaced } from "./unplaced.ts";
+import type { ListedCollection } from "./listed_collection.ts";
+import type { Listed } from "./row_ranges.ts";
 
 /** What the shards so far have counted. With `resume`, no further shard is asked in this step. */
 export type Counted = Results["ovid.count"] & Pick<Found<never>, "problems">;
 
+/** One way to count, for one step. */
+interface Counter {
+  readonly order: SortOrder;
+  readonly problems: string[];
+  /** Undefined if the count must wait for all writes. */
+  readonly reads: ListReads | undefined;
+  totals(from: string, room: number): StepTotals;
+}
+
+/** Counts the entities, or the rows of a collection. */
 export function countEntities(
   step: Step,
   question: Inspections["ovid.count"],
+  { collection, ranges }: Listed,
   { shard, shards, found }: Relay = { shard: 0, shards: 1 },
-): Counted & { readonly reads?: ListReads } {
+): Counted & { readonly reads?: ListReads | undefined } {
   const { by, sum, resume } = question;
   const earlier = found as Counted | undefined;
   const isRestarted = resume !== undefined && resume.shards !== shards;
   const start = isRestarted ? undefined : resume;
-  const index = new IndexReader(step);
+  const { order, problems, reads, totals }: Counter = ranges === undefined
+    ? indexCounterOf(step, question, collection)
+    : {
+      order: [],
+      problems: [],
+      reads: collection?.reads,
+      totals: (from) => ranges.totals(from, by !== undefined),
+    };
+  const before: Counted = {
+    ...earlier ?? { count: 0, counts: [], ...isRestarted && { isRestarted } },
+    problems: sharedProblems({ problems }, earlier),
+  };
+  // This shard adds nothing if an earlier step has counted it.
+  if (shard < (start?.shard ?? 0)) return { ...before, reads };
+  const from = shard === start?.shard ? start.from : "";
+  requirePlace(order, from, "resume");
+  const room = lengths.page - jsonLength(before.counts);
+  const own = totals(from, room);
+  const counts = new Map<IndexValue, number>(before.counts);
+  for (const [sortKey, count] of own.counts) {
+    const value = valueOfSortKey(sortKey);
+    if (value !== undefined) counts.set(value, (counts.get(value) ?? 0) + count);
+  }
+  return {
+    ...before,
+    count: before.count + own.count,
+    counts: [...counts],
+    ...sum !== undefined && formatSum(readSum(before) + own.sum),
+    ...own.rest !== undefined && { resume: { shard, shards, from: own.rest } },
+    reads: problems.length > 0 || !reads
+      ? undefined
+      : { ...reads, isOutOfBudget: own.rest !== undefined },
+  };
+}
+
+function indexCounterOf(
+  step: Step,
+  question: Inspections["ovid.count"],
+  collection: ListedCollection | undefined,
+): Counter {
+  const { by, sum } = question;
+  const index = new IndexReader(step, collection);
   const filter = filterOf(question, index.hasOldWords);
   const order = orderOfCount(filter);
   const counted = by ?? sum;
@@ -41,31 +95,16 @@ export function countEntities(
     ...filter.conditions.map(({ field }) => index.validateField("where", field)),
     counted && index.validateField(by === undefined ? "sum" : "countBy", counted),
   ].filter((problem): problem is string => !!problem);
-  const before: Counted = {
-    ...earlier ?? { count: 0, counts: [], ...isRestarted && { isRestarted } },
-    problems: sharedProblems({ problems }, earlier),
-  };
-  // This shard adds nothing if an earlier step has counted it.
-  const reads = { filter, fields, shown: [], isOutOfBudget: false };
-  if (shard < (start?.shard ?? 0)) return { ...before, reads };
-  const from = shard === start?.shard ? start.from : "";
-  requirePlace(order, from, "resume");
-  const room = lengths.page - jsonLength(before.counts);
-  const own = totalsOf({ ...filter, index, order, by, sum, from, room });
-  // Check again: reading an entity may have revealed that a field's index must be rebuilt.
-  requireFields();
-  const counts = new Map<IndexValue, number>(before.counts);
-  for (const [sortKey, count] of own.counts) {
-    const value = valueOfSortKey(sortKey);
-    if (value !== undefined) counts.set(value, (counts.get(value) ?? 0) + count);
-  }
   return {
-    ...before,
-    count: before.count + own.count,
-    counts: [...counts],
-    ...sum !== undefined && formatSum(readSum(before) + own.sum),
-    ...own.rest !== undefined && { resume: { shard, shards, from: own.rest } },
-    ...problems.length === 0 && { reads: { ...reads, isOutOfBudget: own.rest !== undefined } },
+    order,
+    problems,
+    reads: collection ? collection.reads : { filter, fields, shown: [], isOutOfBudget: false },
+    totals(from, room) {
+      const totals = totalsOf({ ...filter, index, order, by, sum, from, room });
+      // Check again: reading an entity may have revealed that a field's index must be rebuilt.
+      requireFields();
+      return totals;
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import { endOf, type Interval } from "../../store_index.ts";
 import type { Step } from "../step.ts";
 import { meaningsOf, operatorsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
+import type { ListedCollection } from "./listed_collection.ts";
 
 /** One value in a filter. */
 interface Operand {
@@ -46,13 +47,16 @@ const typeNames: Readonly<Record<string, string>> = {
  */
 export function judgeFilter(
   step: Step,
+  collection: ListedCollection | undefined,
   filter: Filter,
   earlier: readonly FilterVerdict[] = [],
 ): FilterVerdict[] {
   let check: FilterCheck | undefined;
   return operandsOf(filter).map((operand, at) => {
     const before = earlier[at] ?? null;
-    return before === true || ((check ??= new FilterCheck(step)).judge(operand) ?? before);
+    if (before === true) return true;
+    check ??= new FilterCheck(new IndexReader(step, collection));
+    return check.judge(operand) ?? before;
   });
 }
 
@@ -76,13 +80,11 @@ function operandsOf({ where = {}, asText = false }: Filter): Operand[] {
 }
 
 class FilterCheck {
-  readonly #instance: Step["instance"];
   readonly #index: IndexReader;
   readonly #initial: IndexedFields;
 
-  constructor(step: Step) {
-    this.#instance = step.instance;
-    this.#index = new IndexReader(step);
+  constructor(index: IndexReader) {
+    this.#index = index;
     this.#initial = this.#index.initialFields({});
   }
 
@@ -100,7 +102,7 @@ class FilterCheck {
     if (asText && this.#hasPrefix(field, sortKeyOf(String(value)))) return true;
     // Accept a string literal from the source of `index`. The field may have a type that no entity
     // has at present, as in `isOpen ? dueAt : "never"`.
-    const literals = String(this.#instance.definition.index).split(/["'`]/);
+    const literals = String(this.#index.definition.index).split(/["'`]/);
     if (operator === "in" && value !== "" && literals.some((each) => each === value)) return true;
     if (operator === "in" && isPlaceholder(meanings, found, asText)) return true;
     const isAllowed = this.#schemaAllows(field, meanings) ?? !isTypicalMistake(operand, found);
@@ -146,7 +148,7 @@ class FilterCheck {
    * the state has no schema, or `index` does not copy the field from the state.
    */
   #schemaAllows(field: string, values: readonly IndexValue[]): boolean | undefined {
-    const updates = this.#instance.definition.derived?.updates;
+    const updates = this.#index.definition.derived?.updates;
     if (updates === undefined) return undefined;
     for (const value of values) {
       if (this.#index.initialFields({ [field]: value })[field] !== value) return undefined;

@@ -1,5 +1,5 @@
 // Reads the index within one step: the store's, and that of the recent entities, for which the
-// store's may be out of date.
+// store's may be out of date. In the index of a collection, each row takes the place of an entity.
 
 import {
   type Composite,
@@ -7,7 +7,12 @@ import {
   nameOfComposite,
   sortableFieldsOf,
 } from "../../contract/sortable.ts";
-import { type IndexedFields, indexFieldsOf, indexSourceOf } from "../../contract/index_fields.ts";
+import {
+  type IndexedFields,
+  indexFieldsOf,
+  indexLimits,
+  indexSourceOf,
+} from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
 import { missingSortKey } from "../../data/sort_key.ts";
 import { assert } from "../../error.ts";
@@ -27,7 +32,7 @@ import { type FieldsRow, parseFields } from "../index/index_rows.ts";
 import type { MemoryIndex } from "../index/memory_index.ts";
 import { presentFields } from "../index/present.ts";
 import { compareEntity, prepareIndex, sampleIndex } from "../store/index_sweep.ts";
-import type { KeyedData } from "../store/keyed_data.ts";
+import type { IndexedData } from "../store/indexed_data.ts";
 import { baseOf } from "../store/overlay.ts";
 import { scannedAtOnce } from "../store/rules.ts";
 import { type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
@@ -35,6 +40,10 @@ import { isUnknownIn } from "../index/unindexed.ts";
 import { type KeySource, mergeKeys } from "../rows/rows.ts";
 import { missingComposite } from "./composites.ts";
 import { InspectionRefusal } from "./refusal.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import type { ListedCollection } from "./listed_collection.ts";
+import { literalFieldsOf } from "../../definitions/literal_fields.ts";
+import { ownRowFields } from "../../contract/rows.ts";
 
 /** The most entities that are checked to tell whether only recent ones have had a value. */
 const staleMax = 16;
@@ -42,39 +51,62 @@ const staleMax = 16;
 /** The sort keys of all values. */
 const anyValue: Interval = [endOf(missingSortKey), allSortKeys[1]];
 
+/** The index that a question reads, and what it is made of. */
+export interface IndexedSource {
+  readonly base: IndexedData;
+  readonly definition: AgentDefinition;
+  readonly recent: RecentIndex;
+}
+
+/** @throws {Refusal} if the collection has no index. */
+export function sourceOf(step: Step, collection?: ListedCollection): IndexedSource {
+  const data = dataOf(step);
+  if (collection === undefined) {
+    const base = baseOf(data);
+    const recent = recentIndexOf(data.entities, base.index);
+    return { base, definition: step.instance.definition, recent };
+  }
+  const { indexed: base, indexed: { entities, index } } = collection;
+  const recent = recentIndexOf(entities.under(data.rows), index);
+  return { base, definition: entities.code.definition, recent };
+}
+
 /** @throws {Refusal} while the index for this field is being built. */
-export function requireReady(
-  { index, entities }: KeyedData,
-  field: string,
-  needsOrder = false,
-): void {
+export function requireReady(base: IndexedData, field: string, needsOrder = false): void {
+  const { index, entities } = base;
   if (index.isReady(field, needsOrder)) return;
   const what = field === searchField ? "search" : `the field ${JSON.stringify(field)}`;
+  const progress = "size" in entities ? `of ${entities.size} entities` : "rows";
   throw new InspectionRefusal(
-    `its index is being built for ${what}, and has had ` +
-      `${index.count} of ${entities.size} entities; ask again later`,
+    `its index is being built for ${what}, and has had ${index.count} ${progress}; ask again later`,
     "indexing",
   );
 }
 
 export class IndexReader {
+  /** Undefined for the index of the entities. */
+  readonly collection: ListedCollection | undefined;
+  /** The agent, or the stand-in of the collection. */
+  readonly definition: AgentDefinition;
   readonly #step: Step;
-  readonly #base: KeyedData;
+  readonly #base: IndexedData;
   readonly #recent: RecentIndex;
   /** The fields that {@linkcode confirmMatch} has last found to meet the filter of this step. */
   #confirmed: IndexedFields | undefined;
   /** The `fields` row that was read last. A scan may check an entity just before the page shows it. */
   #lastStored: { readonly rowKey: string; readonly row: FieldsRow } | undefined;
 
-  constructor(step: Step) {
-    const data = dataOf(step);
+  constructor(step: Step, collection?: ListedCollection) {
+    const { base, definition, recent } = sourceOf(step, collection);
+    this.collection = collection;
+    this.definition = definition;
     this.#step = step;
-    this.#base = baseOf(data);
+    this.#base = base;
+    this.#recent = recent;
     // A claim has prepared the index before its handler changed the entity.
-    if (step.scope?.isQuery) prepareIndex(this.#base);
-    sampleIndex(this.#base);
-    this.#recent = recentIndexOf(data.entities, this.#base.index);
-    this.#recent.update(step.instance.definition);
+    if (step.scope?.isQuery) prepareIndex(base);
+    sampleIndex(base);
+    recent.update(definition);
   }
 
   /** How often the store has been read. */
@@ -84,7 +116,10 @@ export class IndexReader {
 
   /** How many entities exist. */
   get size(): number {
-    return dataOf(this.#step).entities.size;
+    if (this.collection === undefined) return dataOf(this.#step).entities.size;
+    // No store counts the rows of a collection, but its index has each of them.
+    const stored = this.readStored((index) => index.count({ kind: "keys", from: "" }, Infinity));
+    return stored - this.staleEntries.size + this.present.size;
   }
 
   /** How many entities a step may look up in the index. */
@@ -104,15 +139,17 @@ export class IndexReader {
 
   /** The composite entries of `sortable` that the index has for all entities. */
   get composites(): Composite[] {
-    return compositesOf(this.#step.instance.definition)
+    return compositesOf(this.definition)
       .filter((composite) => this.#base.index.isReady(nameOfComposite(composite), true));
   }
 
   /** Logs the composite entry of `sortable` that would speed up a slow list, if any would. */
   noteSlowList({ conditions }: IndexFilter, [first]: SortOrder, passed: number): void {
-    const declared = compositesOf(this.#step.instance.definition);
+    const declared = compositesOf(this.definition);
     const missing = first && missingComposite(first.field, conditions, declared);
-    if (missing !== undefined) this.#step.note("list.slow", { passed, sortable: missing });
+    if (missing === undefined) return;
+    const rows = this.collection && { rows: this.collection.name };
+    this.#step.note("list.slow", { ...rows, passed, sortable: missing });
   }
 
   /** The recent entities, as they are now. */
@@ -147,11 +184,7 @@ export class IndexReader {
 
   /** The keys of the rows of the table `indexed` that begin with `prefix`, with the prefix removed. */
   rowsWith(prefix: string): KeySource {
-    return (from, limit, range) =>
-      this.#base.rows.keys("indexed", prefix + from, limit, {
-        below: range === undefined ? endOf(prefix) : prefix + range.below,
-        isDescending: range?.isDescending ?? false,
-      }).map((key) => key.slice(prefix.length));
+    return this.#base.index.keysOf(prefix);
   }
 
   /** Whether some entity has a value of a field in an interval. Many stale ones count too. */
@@ -171,7 +204,8 @@ export class IndexReader {
    * which it may, since no stored entity need ever have that state.
    */
   initialFields(changes?: object): IndexedFields {
-    const { definition, attrs } = this.#step.instance;
+    const { definition } = this;
+    const { attrs } = this.#step.instance;
     try {
       const initial = definition.derived?.entity?.durable(attrs);
       return indexFieldsOf(definition, changes ? { ...initial as object, ...changes } : initial);
@@ -201,14 +235,13 @@ export class IndexReader {
    */
   rowOf(rowKey: string, durable?: unknown): FieldsRow | undefined {
     const { index, entities } = this.#base;
-    const { definition, definition: { sortable = [] } } = this.#step.instance;
+    const { definition, definition: { sortable = [] } } = this;
     const isCompared = index.from === undefined || rowKey < index.from;
     if (this.isRecent(rowKey)) {
       const row = this.present.get(rowKey)?.row;
       if (row === undefined) return undefined;
       // Before a reload, other code may have written the rows that wait for a flush.
-      const isCurrent = isCompared || dataOf(this.#step).entities.isUnwritten(textOfRowKey(rowKey));
-      if (isCurrent) return row;
+      if (isCompared || this.#recent.isUnwritten(textOfRowKey(rowKey))) return row;
     }
     if (durable === undefined && (isCompared || !index.isBuilding)) {
       return this.#storedRowOf(rowKey);
@@ -263,12 +296,15 @@ export class IndexReader {
 
   /** @throws {Refusal} unless the index can serve a question, which has this filter and order. */
   require({ search }: Filter, { conditions, terms }: IndexFilter, order: SortOrder): void {
-    const { definition } = this.#step.instance;
+    const { definition } = this;
     if (search !== undefined && definition.search === undefined) {
-      const why = "search: the agent declares no text to search; give it the option search";
+      const why =
+        `search: the ${this.#subject} declares no text to search; give it the option search`;
       throw new InspectionRefusal({ why, field: "search" });
     }
     if (definition.index === undefined) throw new InspectionRefusal("the agent declares no index");
+    // Even a list of all rows finds them in the index.
+    if (this.collection !== undefined) this.requireReady("key");
     for (const { field, intervals } of conditions) {
       if (intervals !== undefined) this.#requireSortable("where", field);
       else this.requireReady(field);
@@ -290,8 +326,8 @@ export class IndexReader {
    * empty list.
    */
   validateField(option: string, field: string): string | undefined {
-    const { definition } = this.#step.instance;
-    const known = Object.keys(this.initialFields());
+    const { definition } = this;
+    const known = this.#knownFields;
     const isKnown = known.length === 0 || known.includes(field) ||
       this.hasValue(field) || !this.isComplete ||
       // Only some states may have the field, so look for its name in the source of `index` too.
@@ -299,6 +335,20 @@ export class IndexReader {
     if (isKnown) return;
     const expected = `expected one of ${known.join(", ")}`;
     return `${option}: the index has no field ${JSON.stringify(field)}, ${expected}`;
+  }
+
+  /** Some fields that the index certainly has. A row has no initial state that would tell. */
+  get #knownFields(): string[] {
+    if (this.collection === undefined) return Object.keys(this.initialFields());
+    const written = literalFieldsOf(indexSourceOf(this.definition));
+    if (written !== undefined) return [...written, ...ownRowFields];
+    const fields = this.readStored((stored) => stored.fields(4 * indexLimits.fields));
+    return [...new Set([...fields, ...this.present.fields(Infinity)])]
+      .filter((field) => !field.startsWith("["));
+  }
+
+  get #subject(): string {
+    return this.collection === undefined ? "agent" : "collection";
   }
 
   /** The `fields` row of an entity. The store is read only if the cache lacks it. */
@@ -310,10 +360,10 @@ export class IndexReader {
   }
 
   #requireSortable(option: string, field: string): void {
-    const sortable = sortableFieldsOf(this.#step.instance.definition);
+    const sortable = sortableFieldsOf(this.definition);
     if (sortable.includes(field)) return this.requireReady(field, true);
     const others = sortable.length === 0 ? "" : `, or use one of ${sortable.join(", ")}`;
-    const advice = `add it to the agent's sortable${others}`;
+    const advice = `add it to the ${this.#subject}'s sortable${others}`;
     const why = this.validateField(option, field) ??
       `${option}: ${JSON.stringify(field)} is not sortable; ${advice}`;
     throw new InspectionRefusal({ why, field: option });

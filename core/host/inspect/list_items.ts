@@ -2,20 +2,16 @@
 // made, and hosts, proxies and gateways then pass on its text. Some entities stay objects, which only a
 // link encodes: those that have failed or are very large, and all for a receiver that takes no texts.
 
-import type { AgentDefinition } from "../../contract/definition.ts";
-import { sortableFieldsOf } from "../../contract/sortable.ts";
 import { readJson } from "../../data/json.ts";
 import { isWithinBytes, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import type { EntitySummary, Inspections, Results } from "../../messages/inspection.ts";
 import { type Found, pageOf, placeLength } from "./pages.ts";
+import { type ListedAgent, listOptionsOf } from "../../contract/rows.ts";
 
 /** An entity of a page, or its JSON. An entity with an `error` is never JSON. */
 export type ListItem = EntitySummary | string;
 
 export type ListQuestion = Inspections["ovid.entities"] & { readonly type: string };
-
-/** What the result of a list tells of its agent. */
-export type ListedAgent = Pick<AgentDefinition, "sortable" | "search">;
 
 /** The bytes reserved in a message for sort positions, the cursor and tags. */
 const marginBytes = 32_768;
@@ -57,7 +53,13 @@ export function listResultOf(
     ...lost.length > 0 && { lost },
   };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
-  return { ...page, sortable: sortableFieldsOf(agent), ...agent.search && { hasSearch: true } };
+  const { sortable, hasSearch } = listOptionsOf(agent, question.rows);
+  return {
+    ...page,
+    sortable,
+    ...hasSearch && { hasSearch },
+    ...agent.rows && { collections: Object.keys(agent.rows) },
+  };
 }
 
 const entityOf = (item: ListItem): EntitySummary =>

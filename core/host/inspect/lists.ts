@@ -26,9 +26,13 @@ import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
 import { findUnplaced } from "./unplaced.ts";
 import { failingEntities, firstFailingOf } from "./views.ts";
+import type { IndexFilter } from "../../store_index.ts";
 
 /** The failure of a listed entity whose former fields may be wrong by now. */
 const unindexed = { code: "threw", why: "the code cannot index it, so its fields are unknown" };
+
+/** A page so far, and what it has read, if it need not wait for all writes. */
+export type ListPart = { readonly found: Found<ListItem>; readonly reads?: ListReads };
 
 /**
  * Finds this shard's entities for one page of a list, and merges them with `earlier`.
@@ -41,7 +45,7 @@ export function listEntities(
   question: ListQuestion,
   earlier: Found<ListItem> | undefined,
   wantsTexts: boolean,
-): { readonly found: Found<ListItem>; readonly reads?: ListReads } {
+): ListPart {
   const showsWork = question.type === "ovid.entities";
   const index = new IndexReader(step);
   const filter = filterOf(question, index.hasOldWords);
@@ -64,12 +68,7 @@ export function listEntities(
   const merged = mergeFound(earlier, find(query, question, step), options);
   // Check again: reading an entity may have revealed that a field's index must be rebuilt.
   if (needsIndex) index.require(question, filter, order);
-  const problems = [
-    // A match shows that its fields exist, except for those that it must not have.
-    ...filter.conditions.filter(({ isNegated }) => isNegated || !merged.hasOwn)
-      .map(({ field }) => index.validateField("where", field)),
-    ...question.fields?.map((field) => index.validateField("fields", field)) ?? [],
-  ].filter((problem) => problem !== undefined);
+  const problems = problemsOf(index, filter, merged.hasOwn, question.fields);
   const found = { ...merged.found, problems: sharedProblems({ problems }, earlier) };
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
   if (unplaced.length > 0) return { found: { ...found, unplaced } };
@@ -78,6 +77,21 @@ export function listEntities(
   );
   if (showsWork || hasFailed || problems.length > 0) return { found };
   return { found, reads: { filter, fields, shown, isOutOfBudget: merged.isOutOfBudget } };
+}
+
+/** The fields of a list that the index seems to lack. */
+export function problemsOf(
+  index: IndexReader,
+  { conditions }: IndexFilter,
+  hasMatch: boolean,
+  shown: readonly string[] = [],
+): string[] {
+  return [
+    // A match shows that its fields exist, except for those that it must not have.
+    ...conditions.filter(({ isNegated }) => isNegated || !hasMatch)
+      .map(({ field }) => index.validateField("where", field)),
+    ...shown.map((field) => index.validateField("fields", field)),
+  ].filter((problem) => problem !== undefined);
 }
 
 /**
@@ -171,7 +185,9 @@ function* findFailing(query: IndexQuery, question: ListQuestion, step: Step): It
   return (yield* streamItems(withPrefix({ ...planned, seeks, itemAt }, question), limits)) ?? rest;
 }
 
-function limitsOf(question: ListQuestion): { readonly from: string; readonly limit: number } {
+export function limitsOf(
+  question: ListQuestion,
+): { readonly from: string; readonly limit: number } {
   const { after, orderBy, prefix = "", limit = pageLimits.usual } = question;
   const start = parseCursor(after, orderBy) ?? "";
   requirePlace(orderOf(orderBy), start, "after");

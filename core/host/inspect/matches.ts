@@ -23,7 +23,9 @@ export interface IndexQuery extends IndexFilter {
 }
 
 /** Whether a filter also finds the entities without any indexed field, which a store's index lacks. */
-export function findsBlank({ conditions, terms }: IndexFilter): boolean {
+export function findsBlank({ index, conditions, terms }: IndexQuery): boolean {
+  // Each row has the fields `key` and `id`.
+  if (index.collection !== undefined) return false;
   return terms.length === 0 && conditions.every(({ isNegated }) => isNegated);
 }
 
@@ -57,7 +59,11 @@ export function scanOf(
   if (index.isComplete || terms.length > 0) {
     const matches = new Matches(query, size, budget);
     const { seek, expect } = matches;
-    return { seeks: [seek], order, store: index, itemAt: rowKeyOf, end: matches, expect };
+    const itemAt = (place: string): string | undefined => {
+      const rowKey = rowKeyOf(place);
+      return index.collection?.isHidden(rowKey) ? undefined : rowKey;
+    };
+    return { seeks: [seek], order, store: index, itemAt, end: matches, expect };
   }
   const old = oldSourcesOf(query);
   const seeks = old.map((source) => seekIn(source, Math.ceil(size / old.length)));

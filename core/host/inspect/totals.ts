@@ -2,7 +2,8 @@
 //
 //   1. The store's tallies have the result, apart from the recent entities.
 //   2. The store adds up a stretch of its other entities, and the recent ones are added from memory.
-//   3. The entities are read one by one, as for a page. Only this can stop when a message is full.
+//   3. The entities are read one by one, as for a page. Only this can stop when a message is full,
+//      and leave out the rows that wait for their purge.
 //
 // All three resume at a place in the same order, so each step can choose for itself.
 
@@ -38,8 +39,9 @@ const talliesMax = { result: 16_384, grouped: 1024 };
 const usualLength = 16;
 
 export function totalsOf(query: CountQuery): StepTotals {
-  const { index, conditions, terms, by, sum } = query;
-  if (conditions.length + terms.length === 0 && (by ?? sum) === undefined) {
+  const { index, conditions, terms, by, sum, from } = query;
+  if (index.collection?.hasHidden) return readTotals(query);
+  if (conditions.length + terms.length === 0 && (by ?? sum) === undefined && from === "") {
     return { count: index.size, sum: 0n, counts: new Map() };
   }
   if (!index.isComplete) return readTotals(query);

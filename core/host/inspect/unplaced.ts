@@ -14,6 +14,10 @@ import type { IndexReader } from "./index_reader.ts";
 import { findItems, placeLength } from "./pages.ts";
 import { InspectionRefusal } from "./refusal.ts";
 import { seekAmong, seekIn, unionOf } from "./seeks.ts";
+import { ownRowFields } from "../../contract/rows.ts";
+import { placeOfRow } from "../records/owned_head.ts";
+import { valueOfSortKey } from "../../data/sort_key.ts";
+import { ownerOf } from "../../contract/owned_keys.ts";
 
 /** How many entities with unknown fields a page reports, and the total length of their keys. */
 const most = { named: 100, keysLength: 10 * placeLength };
@@ -29,6 +33,10 @@ export function findUnplaced(
   fields: readonly string[],
   earlier: readonly FailedEntity[] = [],
 ): FailedEntity[] {
+  if (index.collection !== undefined) {
+    const unknown = fields.filter((field) => !ownRowFields.includes(field));
+    return firstUnplaced([...earlier, ...unknown.length === 0 ? [] : unindexedIn(index, unknown)]);
+  }
   if (fields.length === 0) return [];
   return firstUnplaced([...earlier, ...lostEntitiesOf(step), ...unindexedIn(index, fields)]);
 }
@@ -68,16 +76,22 @@ export function findUnknown(
     seekIn(index.rowsWith(unindexedPrefixOf("unknown", field)), limit)
   );
   seeks.push(seekAmong(index.recentUnindexed));
-  const itemAt = (rowKey: string) => index.isUnknown(rowKey, fields) ? rowKey : undefined;
+  const { collection } = index;
+  const itemAt = (rowKey: string) =>
+    index.isUnknown(rowKey, fields) && !collection?.isHidden(rowKey) ? rowKey : undefined;
   // The rows of repaired entities stay until their flush, and must not end the search early.
   const limits = { from: "", limit, budget: Infinity };
-  return findItems({ seeks: [unionOf(seeks)], itemAt }, limits).items.map(([, rowKey]) => rowKey);
+  const scan = { seeks: [unionOf(seeks), ...collection ? [collection.ownedKeys] : []], itemAt };
+  return findItems(scan, limits).items.map(([, rowKey]) => rowKey);
 }
 
 function unindexedIn(index: IndexReader, fields: readonly string[]): FailedEntity[] {
-  const why = "the code cannot index it, so it may belong in this list";
-  return findUnknown(index, fields, most.named)
-    .map((rowKey) => ({ key: shownKey(rowKey), code: "threw", why }));
+  return findUnknown(index, fields, most.named).map((rowKey) => {
+    const row = placeOfRow(textOfRowKey(rowKey));
+    const what = row ? `row ${JSON.stringify(valueOfSortKey(row.position))} of ${row.name}` : "it";
+    const why = `the code cannot index ${what}, so it may belong in this list`;
+    return { key: shownKey(rowKey), code: "threw", why };
+  });
 }
 
 /**
@@ -97,4 +111,4 @@ function lostEntitiesOf(step: Step): readonly FailedEntity[] {
   });
 }
 
-const shownKey = (rowKey: string): string => textOfRowKey(rowKey).slice(0, placeLength);
+const shownKey = (rowKey: string): string => ownerOf(textOfRowKey(rowKey)).slice(0, placeLength);

@@ -2,6 +2,7 @@
 
 import { readJson } from "../../data/json.ts";
 import type { Interval } from "../../store_index.ts";
+import { isOwnedKey } from "../../contract/owned_keys.ts";
 
 export interface Head {
   /** The last life that a collection has got. */
@@ -41,6 +42,12 @@ export function parseOwnKey(key: string) {
   const [, name, life, sign, position = ""] = /^(\w+) (\d+)([ #])(.*)$/.exec(key) ?? [];
   if (name === undefined) return undefined;
   return { name, life: Number(life), isSegment: sign === "#", position };
+}
+
+/** The collection and the position of the row under a whole key; undefined for any other key of the table. */
+export function placeOfRow(key: string): { name: string; position: string } | undefined {
+  const parts = isOwnedKey(key) ? parseOwnKey(key.slice(key.indexOf(" ") + 1)) : undefined;
+  return parts?.isSegment ? undefined : parts;
 }
 
 /** @throws {Error} if the text stands for a key that all replicas have lost. */

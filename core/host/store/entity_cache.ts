@@ -121,6 +121,10 @@ export class EntityCache {
     return this.#size;
   }
 
+  hasMoreThan(count: number): boolean {
+    return this.#size > count;
+  }
+
   get hasDefaults(): boolean {
     return this.#defaults !== undefined;
   }

@@ -1,6 +1,7 @@
 // Verifies the stored index against the fields that the current code computes for each entity,
 // since a deploy may change them. A sample is checked before the first list query, and then all
-// entities in the background. A small store is checked in full before that query.
+// entities in the background. A small store is checked in full before that query. Rows may be far
+// more than entities, so of a collection whose code has not changed, only a sample is checked.
 
 import { type IndexedFields, isOwnIndex } from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
@@ -14,7 +15,7 @@ import {
   wordsPrefix,
 } from "../index/index_rows.ts";
 import type { RowPlace } from "../rows/read_ahead.ts";
-import type { KeyedData } from "./keyed_data.ts";
+import type { IndexedData } from "./indexed_data.ts";
 import { presentFields, presentWords } from "../index/present.ts";
 import { type SweepBatch, sweptAtOnce } from "../sweep_pace.ts";
 import { builtAtOnce } from "./rules.ts";
@@ -26,8 +27,19 @@ import { builtAtOnce } from "./rules.ts";
 const sampleMax = { values: 32, entities: 512, length: 2_000_000 };
 
 /** Runs {@linkcode repairIndex}, and ends the sweep after the last entity. */
-export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, below?: string): void {
+export function sweepIndex(
+  data: IndexedData,
+  batch: SweepBatch = sweptAtOnce,
+  below?: string,
+): void {
   if (repairIndex(data, batch, below)) data.index.finish();
+}
+
+/** Like {@linkcode sweepIndex}, for a collection of rows. */
+export function sweepCollection(data: IndexedData, batch: SweepBatch): void {
+  data.reading(() => sampleIndex(data));
+  if (data.index.isBuilding) sweepIndex(data, batch);
+  else data.index.finish();
 }
 
 /**
@@ -36,7 +48,7 @@ export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, bel
  *
  * @param below A row key before which the batch ends.
  */
-export function repairIndex(data: KeyedData, batch: SweepBatch, below?: string): boolean {
+export function repairIndex(data: IndexedData, batch: SweepBatch, below?: string): boolean {
   const { index, entities } = data;
   if (index.from === undefined || entities.isOutdated) return false;
   const atOnce = Math.min(batch.rows, data.options.limits.rows);
@@ -70,11 +82,11 @@ export function repairIndex(data: KeyedData, batch: SweepBatch, below?: string):
 }
 
 /** Where the rows begin that are read to compare the entities from a row key on. */
-export function comparedRows({ entities }: KeyedData, from: string): RowPlace[] {
+export function comparedRows({ entities, index }: IndexedData, from: string): RowPlace[] {
   const { search, derived } = entities.code.definition;
-  const starts: RowPlace[] = [["entity", from], ["indexed", fieldsPrefix + from]];
-  if (search !== undefined) starts.push(["indexed", wordsPrefix + from]);
-  if (derived?.projection !== undefined) starts.push(["indexed", projectionPrefix + from]);
+  const starts: RowPlace[] = [["entity", from], index.placeOf(fieldsPrefix, from)];
+  if (search !== undefined) starts.push(index.placeOf(wordsPrefix, from));
+  if (derived?.projection !== undefined) starts.push(index.placeOf(projectionPrefix, from));
   return starts;
 }
 
@@ -82,11 +94,13 @@ export function comparedRows({ entities }: KeyedData, from: string): RowPlace[] 
  * Does what little work lets a list query or a claim use the index, so that a small store need not
  * refuse them. The running handler must not have changed any entity yet.
  */
-export function prepareIndex(data: KeyedData): void {
+export function prepareIndex(data: IndexedData): void {
   const { index, entities, options: { limits } } = data;
   if (index.from === undefined || entities.isOutdated) return;
   const sweepUpTo = (count: number) => {
-    if (entities.size > Math.min(count, limits.rows, limits.builtAtOnce ?? builtAtOnce)) return;
+    if (entities.hasMoreThan(Math.min(count, limits.rows, limits.builtAtOnce ?? builtAtOnce))) {
+      return;
+    }
     // A batch has a limited length too, so large entities cannot stall the agent.
     const batches = count / sweptAtOnce.rows + 1;
     for (let batch = 0; batch < batches && index.from !== undefined; batch++) sweepIndex(data);
@@ -104,7 +118,7 @@ export function prepareIndex(data: KeyedData): void {
  * changed by the journal replay at startup. So the status soon shows which of them a deploy has
  * fixed or broken. Yields after each entity.
  */
-export function* recheckEntities(data: KeyedData): Generator<void, void> {
+export function* recheckEntities(data: IndexedData): Generator<void, void> {
   const { index, entities } = data;
   const unindexed = index.unindexedKeys();
   for (let rowKey; (rowKey = data.reading(() => unindexed.next().value)) !== undefined;) {
@@ -127,7 +141,7 @@ export function* recheckEntities(data: KeyedData): Generator<void, void> {
  * Compares a sample of entities with the index, once, and changes no row. The sample goes by
  * distinct values, so that a renamed value is noticed even if few entities have it.
  */
-export function sampleIndex(data: KeyedData): void {
+export function sampleIndex(data: IndexedData): void {
   const { index, entities } = data;
   if (index.isSampled || index.findSkipped(1).length > 0) return;
   const end = entities.readLength + sampleMax.length;
@@ -147,7 +161,7 @@ export function sampleIndex(data: KeyedData): void {
  * @param durable Its state or projection, if the caller has that, which saves loading it.
  */
 export function compareEntity(
-  { index, entities }: KeyedData,
+  { index, entities }: IndexedData,
   rowKey: string,
   durable?: unknown,
 ): IndexedFields | Error | undefined {
@@ -171,7 +185,7 @@ export function compareEntity(
   }
 }
 
-function sampledKeys({ index, entities }: KeyedData): string[] {
+function sampledKeys({ index, entities }: IndexedData): string[] {
   const byValue = index.read((stored) => keysByValue(stored).take(sampleMax.entities).toArray());
   // An agent may have only a text, and an index that is being migrated lacks values.
   const isPartial = byValue.length === 0 || !index.read(({ isComplete }) => isComplete);

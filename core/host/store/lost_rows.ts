@@ -21,7 +21,7 @@ import { isLostEntity } from "../records/entity_row.ts";
 import { recountRows } from "../records/owned_repair.ts";
 import type { Work } from "../records/ledger.ts";
 import { sumKey } from "../rows/digests.ts";
-import { changeRows, fieldsPrefix, noFields } from "../index/index_rows.ts";
+import { changeRows, fieldsPrefix, indexPrefixOf, noFields } from "../index/index_rows.ts";
 import { type Meta, metaKey } from "./meta.ts";
 import {
   countersOf,
@@ -34,6 +34,7 @@ import {
   queueOf,
 } from "../rows/queues.ts";
 import { isOwnedKey, ownerOf } from "../../contract/owned_keys.ts";
+import { placeOfRow } from "../records/owned_head.ts";
 
 export const lostPrefix = "lost ";
 
@@ -102,7 +103,9 @@ export function* fitToLoss(
 ): Generator<void, RowChange[]> {
   const changes: RowChange[] = [];
   const lost = new Set([...emptied, ...lostRowsIn(store).map(([table]) => table)]);
-  if (lost.has("indexed")) meta = { ...meta, index: { fingerprint: 0, from: "" } };
+  if (lost.has("indexed")) {
+    meta = { ...meta, index: { fingerprint: 0, from: "" }, rowIndexes: undefined };
+  }
   if (lost.has("work") || lost.has("queue")) {
     meta = { ...meta, queues: yield* rebuildQueues(store, changes) };
   }
@@ -124,14 +127,33 @@ export function* dropLost(
     changes.push([table, key, null]);
     if (table !== "entity") continue;
     owners.add(textOfRowKey(key));
-    const fields = store.get("indexed", fieldsPrefix + key) ?? noFields;
-    changeRows(key, [fields, noFields], (row, value) => changes.push(["indexed", row, value]));
+    dropIndexed(store, changes, key);
+  }
+  for (const [, key] of lost.filter(isOwned)) {
+    const collection = placeOfRow(textOfRowKey(key))?.name;
+    if (collection !== undefined) dropIndexed(store, changes, key, collection);
   }
   const queues = yield* rebuildQueues(store, changes, owners);
   const entities = meta.entities - owners.size;
   // Invalidate the bookmarks of any copy from or into this store, so that the copy restarts.
   if (meta.group === undefined) meta = { ...meta, drops: (meta.drops ?? 0) + 1, sources: {} };
   return [...changes, ["meta", metaKey, encodeData({ ...meta, entities, queues })]];
+}
+
+/** Takes an entity out of the index, or a row out of that of its collection. */
+function dropIndexed(
+  store: StoreReader,
+  changes: RowChange[],
+  rowKey: string,
+  collection?: string,
+): void {
+  const prefix = indexPrefixOf(collection);
+  const fields = store.get("indexed", prefix + fieldsPrefix + rowKey) ?? noFields;
+  changeRows(
+    rowKey,
+    [fields, noFields],
+    (key, value) => changes.push(["indexed", prefix + key, value]),
+  );
 }
 
 /** Deletes the `lost` keys that entities own, and counts the remaining rows of those entities again. */

@@ -16,16 +16,27 @@ import {
 } from "../../store.ts";
 import type { StoreIndex } from "../../store_index.ts";
 import { indexEntryOf } from "../index/index_entry.ts";
-import { fieldsPrefix, parseFields, wordsPrefix } from "../index/index_rows.ts";
+import {
+  collectionOfIndexRow,
+  fieldsPrefix,
+  indexPrefixOf,
+  parseFields,
+  wordsPrefix,
+} from "../index/index_rows.ts";
 import { MemoryIndex } from "../index/memory_index.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
+
+interface DerivedIndex {
+  readonly index: MemoryIndex;
+  /** The row keys of the entities whose rows have changed since the index was last read. */
+  readonly changed: Set<string>;
+}
 
 export class MapStore implements Store {
   readonly name: string;
   readonly #tables = new Map<Table, SortedMap<string>>();
-  readonly #index = new MemoryIndex();
-  /** The row keys of the entities whose rows have changed since the index was last read. */
-  readonly #changed = new Set<string>();
+  /** By their collections. */
+  readonly #indexes = new Map<string | undefined, DerivedIndex>();
 
   constructor(name: string) {
     this.name = name;
@@ -48,26 +59,36 @@ export class MapStore implements Store {
       const rows = this.#tables.getOrInsertComputed(table, () => new SortedMap());
       if (value === null) rows.delete(key);
       else rows.set(key, value);
-      if (table === "indexed" && (key.startsWith(fieldsPrefix) || key.startsWith(wordsPrefix))) {
-        this.#noteChanged(key.slice(key.indexOf(" ") + 1));
-      }
+      if (table === "indexed") this.#noteChanged(key);
     }
   }
 
-  #noteChanged(rowKey: string): void {
-    const isGone = this.get("indexed", fieldsPrefix + rowKey) === undefined;
-    if (isGone && this.#index.get(rowKey) === undefined) this.#changed.delete(rowKey);
-    else this.#changed.add(rowKey);
+  #noteChanged(key: string): void {
+    const collection = collectionOfIndexRow(key);
+    const prefix = indexPrefixOf(collection);
+    if (!key.startsWith(prefix + fieldsPrefix) && !key.startsWith(prefix + wordsPrefix)) return;
+    const { index, changed } = this.#indexOf(collection);
+    const rowKey = key.slice(key.indexOf(" ") + 1);
+    const isGone = this.get("indexed", prefix + fieldsPrefix + rowKey) === undefined;
+    if (isGone && index.get(rowKey) === undefined) changed.delete(rowKey);
+    else changed.add(rowKey);
   }
 
-  readIndex<T>(read: (index: StoreIndex) => T): T {
-    for (const rowKey of this.#changed) {
-      const fields = this.get("indexed", fieldsPrefix + rowKey);
-      const words = this.get("indexed", wordsPrefix + rowKey);
-      this.#index.set(rowKey, fields ? indexEntryOf(parseFields(fields), words) : undefined);
+  readIndex<T>(read: (index: StoreIndex) => T, collection?: string): T {
+    const prefix = indexPrefixOf(collection);
+    const { index, changed } = this.#indexOf(collection);
+    for (const rowKey of changed) {
+      const fields = this.get("indexed", prefix + fieldsPrefix + rowKey);
+      const words = this.get("indexed", prefix + wordsPrefix + rowKey);
+      index.set(rowKey, fields ? indexEntryOf(parseFields(fields), words) : undefined);
     }
-    this.#changed.clear();
-    return read(this.#index);
+    changed.clear();
+    return read(index);
+  }
+
+  #indexOf(collection: string | undefined): DerivedIndex {
+    return this.#indexes
+      .getOrInsertComputed(collection, () => ({ index: new MemoryIndex(), changed: new Set() }));
   }
 }
 

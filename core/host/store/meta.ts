@@ -48,6 +48,8 @@ export interface Meta extends LedgerSummary {
   /** The digest of the defaults that all rows have stored. */
   readonly defaults?: number;
   readonly index?: IndexSummary;
+  /** The index of each collection of rows that has one. */
+  readonly rowIndexes?: ReadonlyMap<string, IndexSummary> | undefined;
   /** The state of the group's rolling upgrade. Only a replica's store has it. */
   readonly group?: GroupSummary;
   readonly bookmark?: string;

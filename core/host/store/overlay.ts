@@ -141,6 +141,7 @@ export class Overlay {
     this.#hasOwned = true;
     this.#undoes.push(this.rows.undoing("entity", rowKeyOf(key)));
     this.rows.set("entity", rowKeyOf(key), text);
+    this.base.collections.rowsOf(key)?.observer.recentIndex?.noteChanged(key, true);
     this.#rowRecords.push(change);
     this.#position++;
   }

@@ -18,20 +18,33 @@ import { describeMisfit, differencesOf, fillDefaults, isMisfit } from "../state/
 import { type Fit, quickFitOf } from "../state/quick_fit.ts";
 import { defined, StateSchema } from "./state_schema.ts";
 import { unlessThrown } from "../../error.ts";
+import { readJson } from "../../data/json.ts";
 
 export class RowSchema implements RowCodec {
   readonly code: AgentDefinition;
   readonly #schema: StateSchema;
   readonly #fits: Fit;
+  /** What comes before the fields in the text of a row of this version. */
+  readonly #currentStart: string;
+  readonly #hasNoDefaults: boolean;
 
   constructor(schema: Schema<unknown>, code: AgentDefinition) {
     this.code = code;
     this.#schema = new StateSchema(schema, "row");
     this.#fits = quickFitOf(this.#schema.type);
+    this.#currentStart = `{"version":${code.version},"state":`;
+    this.#hasNoDefaults = code.derived?.updates?.defaults().size === 0;
   }
 
   decode(text: string): Fields {
     return this.#completed(this.#converted(text));
+  }
+
+  shownAsStored(text: string): string | undefined {
+    if (!text.startsWith(this.#currentStart) || text.includes('{"$')) return undefined;
+    const stored = text.slice(this.#currentStart.length, -1);
+    // The rules of deploys let a row of this version differ from its schema only by defaults.
+    return this.#hasNoDefaults || this.#fits(readJson(stored)) ? stored : undefined;
   }
 
   upgraded(text: string): string {

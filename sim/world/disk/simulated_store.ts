@@ -86,8 +86,8 @@ export class SimulatedStore implements Store {
     return rowsOneByOne(this, table, from, most);
   }
 
-  readIndex<T>(read: (index: StoreIndex) => T): T {
-    return this.#rows.readIndex(read);
+  readIndex<T>(read: (index: StoreIndex) => T, collection?: string): T {
+    return this.#rows.readIndex(read, collection);
   }
 
   commit(changes: readonly RowChange[]): void {

@@ -1,0 +1,47 @@
+// A store has one index for its entities, and one for each collection of rows that declares any.
+// Each has its own set of the tables of tables.ts. The SQL in this folder names those of the entities,
+// and is renamed here for a collection.
+//
+// These functions are sent to threads as source code, so they call each other only through `parts`.
+
+import type { Database } from "../database.ts";
+import type { ListParts } from "./update.ts";
+
+/** The SQL for the tables of a collection. SQLite ignores the case of a name, so a capital gets a sign. */
+export function sqlOfCollection(sql: string, collection: string): string {
+  const start = `rows_${collection.replace(/[A-Z]/g, (capital) => `$${capital}`)}$`;
+  return sql.replace(/\blist_/g, (name) => start + name);
+}
+
+/** The parts and the database with which the functions of this folder work on one index. */
+export function inIndex<Parts extends ListParts>(
+  parts: Parts,
+  database: Database,
+  collection: string | undefined,
+): readonly [Parts, Database] {
+  if (collection === undefined) return [parts, database];
+  const prefix = parts.indexPrefixOf(collection);
+  const { fieldsPrefix, wordsPrefix } = parts;
+  return [{ ...parts, fieldsPrefix: prefix + fieldsPrefix, wordsPrefix: prefix + wordsPrefix }, {
+    exec: (sql) => database.exec(parts.sqlOfCollection(sql, collection)),
+    prepare: (sql) => database.prepare(parts.sqlOfCollection(sql, collection)),
+    close: () => database.close(),
+  }];
+}
+
+/** The collections that have tables, or rows from which tables follow. */
+export function collectionsIn(parts: ListParts, database: Database): string[] {
+  const tables = "select name from sqlite_schema where name glob 'rows_*$list_field'";
+  const names = new Set(
+    parts.queryOf(database, tables)()
+      .map(([name]) => String(name).slice("rows_".length, -"$list_field".length))
+      .map((name) => name.replaceAll("$", "")),
+  );
+  const firstKey = parts.queryOf(database, "select min(key) from indexed where key >= ?");
+  for (let from = parts.indexPrefixOf("A");;) {
+    const collection = parts.collectionOfIndexRow(String(firstKey(from)[0]?.[0]));
+    if (collection === undefined) return [...names];
+    names.add(collection);
+    from = `${parts.indexPrefixOf(collection)}~`;
+  }
+}
