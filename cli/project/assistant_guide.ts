@@ -26,7 +26,7 @@ The manual is in ${manual}; \`README.md\` there lists its pages. Begin with \`se
 - A handler returns its answer's fields, also to refuse: a throw is a bug. A request declared with \`null\` returns nothing.
 - Handlers are synchronous: no \`await\`, network, files, timers, or module variables that change.
   Use \`ctx.wallNow\`, \`ctx.random()\` and \`ctx.setAlarm\` for the time, for chance and for acting later.
-- Change \`durable\` only with \`ctx.update({ ... })\`. Each of its fields is optional or has a constant default.
+- Change \`durable\` only with \`ctx.update({ ... })\`; each field is optional or has a constant default. Put what grows into \`rows\` (\`services/rows.md\`).
 - To call another agent, import it into \`calls\`, and read \`services/calling_agents.md\`. Copy none of its schemas.
 - All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It is retried until it
   succeeds and may run twice, so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.

@@ -11,13 +11,11 @@ export default defineAgent({
     joined: z.object({ names: z.array(z.string()) }),
   },
   requests: { join: "joined" },
-  record: z.object({ name: z.string() }),
-  durable: (): { names: string[] } => ({ names: [] }),
-  apply: (durable, { name }) => void durable.names.push(name),
+  durable: z.object({ names: z.array(z.string()).default([]) }),
   on: {
-    join(state, { name }, ctx) {
-      if (!state.durable.names.includes(name)) ctx.append({ name });
-      return { names: [...state.durable.names] };
+    join({ durable }, { name }, ctx) {
+      if (!durable.names.includes(name)) ctx.update({ names: [...durable.names, name] });
+      return durable;
     },
   },
 });

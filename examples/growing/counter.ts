@@ -14,12 +14,10 @@ export default defineAgent({
   },
   requests: { add: "total" },
   queries: { get: "total" },
-  record: z.object({ amount: z.int() }),
-  durable: () => ({ value: 0 }),
-  apply: (durable, { amount }) => void (durable.value += amount),
+  durable: z.object({ value: z.int().default(0) }),
   on: {
     add({ durable }, { amount }, ctx) {
-      ctx.append({ amount });
+      ctx.update({ value: durable.value + amount });
       return { value: durable.value };
     },
     get: ({ durable }) => ({ value: durable.value }),

@@ -17,15 +17,13 @@ export default defineAgent({
   },
   requests: { change: "changed" },
   queries: { count: "counted" },
-  record: z.object({ by: z.int() }),
-  durable: () => ({ units: 0 }),
-  apply: (durable, { by }) => void (durable.units += by),
+  durable: z.object({ units: z.int().default(0) }),
   on: {
-    change(state, { by }, ctx) {
-      const isDone = state.durable.units + by >= 0;
-      if (isDone) ctx.append({ by });
-      return { isDone, units: state.durable.units };
+    change({ durable }, { by }, ctx) {
+      const isDone = durable.units + by >= 0;
+      if (isDone) ctx.update({ units: durable.units + by });
+      return { isDone, units: durable.units };
     },
-    count: (state) => ({ units: state.durable.units }),
+    count: ({ durable }) => durable,
   },
 });

@@ -8,13 +8,11 @@ export default defineAgent({
   doc: "Counts, and never forgets.",
   protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
   requests: { add: "total" },
-  record: z.object({ amount: z.int() }),
-  durable: () => ({ value: 0 }),
-  apply: (durable, { amount }) => void (durable.value += amount),
+  durable: z.object({ value: z.int().default(0) }),
   on: {
-    add(state, { amount }, ctx) {
-      ctx.append({ amount });
-      return { value: state.durable.value };
+    add({ durable }, { amount }, ctx) {
+      ctx.update({ value: durable.value + amount });
+      return { value: durable.value };
     },
   },
 });

@@ -100,15 +100,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "agent": using("defineInvariant, review", `defineInvariant({ doc: "", ${hole} });`),
     "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
   },
-  "docs/reference/services.md": {
-    "ctx.update": using(
-      "type ContextOf, z",
-      `const entry = z.object({ id: z.string(), done: z.boolean() });
-      const state = z.object({ items: z.array(entry), byId: z.record(z.string(), entry) });
-      const parts = { protocol: {}, durable: state };
-      function add(ctx: ContextOf<typeof parts>, durable: z.infer<typeof state>,
-        item: z.infer<typeof entry>, id: string) { ${hole} }`,
-    ),
+  "docs/teaching/records.md": {
     "": inAgent(durable("items: z.array(z.string()).default([])")),
   },
   "docs/testing/unit_tests.md": {

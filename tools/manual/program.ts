@@ -47,8 +47,7 @@ export const article = defineAgent({
 export const chat = defineAgent({
   type: "chat",
   protocol: { token: z.object({ text: z.string() }) },
-  activities: { reply: { input: z.null(), output: z.string() } },
-  durable: z.object({ messages: z.array(z.string()).default([]) }),
+  activities: { reply: { input: z.array(z.string()), output: z.string() } },
   on: {},
   onResult: { reply() {} },
 });

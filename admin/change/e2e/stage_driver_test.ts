@@ -417,7 +417,7 @@ Deno.test("a box runs the code that it has reported, also if that was mended aft
   const write = (where: Site, word: string) =>
     Deno.writeTextFileSync(
       join(where.folder, "own.ts"),
-      code.replace('type: "members"', 'type: "own"').replace("names: [] }", `names: ["${word}"] }`),
+      code.replace('type: "members"', 'type: "own"').replace("([])", `(["${word}"])`),
     );
   const one = { type: "members", box: a };
   const agents = { one, here: { type: "./own.ts", box: a }, there: { type: "./own.ts", box: b } };

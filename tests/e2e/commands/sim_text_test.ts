@@ -89,14 +89,14 @@ Deno.test("ovid sim: one seed counts exactly the answers that its clients got", 
 });
 
 Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own messages", async () => {
-  using counter = broken("survivor", "counter.ts", "+= amount", "= amount");
+  using counter = broken("survivor", "counter.ts", "durable.value + amount", "amount");
   const small = ["--set=clients=1,requests=2", "--without=all"];
   const { code, stdout } = await counter.sim(...small);
   assertEquals(code, 10);
   const [a, b] = Array.from(storyIn(stdout).matchAll(/add \{"amount":(\d)/g), ([, n]) => Number(n));
   assertMatch(stdout, new RegExp(`expected total to be ${a + b}, got ${b}\n`));
   const call = (amount: number) =>
-    `counter  client1: add {"amount":${amount}} => append {"amount":${amount}}; answer total {"value":${amount}}`;
+    `counter  client1: add {"amount":${amount}} => update {"value":${amount}}; answer total {"value":${amount}}`;
   assertEquals(withoutTimes(storyIn(stdout)).split("\n"), [call(a), call(b)]);
   assertMatch((await counter.sim(...small, "--parts")).stdout, /counter\/r\dof3/);
   const { expected, seen, story } = JSON.parse((await counter.sim(...small, "--json")).stdout);
@@ -112,7 +112,7 @@ Deno.test("ovid sim: a call without an answer is named, with what its agent did 
   assertMatch(stdout, /expected: an answer to each call within 60 s of the last fault\n/);
   assertMatch(stdout, /seen: +client1 has had none since it asked \{.*\} at [\d.]+ ms/);
   assertMatch(stdout, /in this state:\n +counter +\{"value":\d+\}\n/);
-  assertMatch(storyIn(stdout), /=> append \{"amount":\d\}; \(add of client1 is never answered\)/);
+  assertMatch(storyIn(stdout), /=> update \{"value":\d+\}; \(add of client1 is never answered\)/);
   assert(storyIn(stdout).split("\n").length <= 18, stdout);
   assertNotMatch(stdout, ofParts);
   assertNotMatch(stdout, /stands by/);
@@ -136,7 +136,7 @@ Deno.test("ovid sim: a broken invariant shows the entity that it names, and its 
 });
 
 Deno.test("ovid sim: no table of counts pushes a batch's failure off the screen", async () => {
-  using counter = broken("survivor", "counter.ts", "+= amount", "= amount");
+  using counter = broken("survivor", "counter.ts", "durable.value + amount", "amount");
   const batch = ["--runs=2", "--jobs=1", "--set=clients=1,requests=2", "--without=all"];
   assertMatch((await counter.sim(...batch)).stdout, /--shrink\n\n2 seeds in .*\n.*\n.*--counts\n$/);
   assertMatch((await counter.sim(...batch, "--counts")).stdout, /reached +times +in runs/);
