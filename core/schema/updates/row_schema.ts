@@ -56,6 +56,8 @@ export class RowSchema implements RowCodec {
     const { defaults, type } = this.#schema;
     // A row that cannot be read can still be replaced.
     const stored = before === undefined ? undefined : unlessThrown(() => this.#converted(before));
+    const plain = this.#schema.plainJsonOf(row, stored);
+    if (plain !== undefined) return `{"version":${this.code.version},"state":${plain}}`;
     const old = stored ?? copyData(defaults);
     const isClosed = type.kind === "object" && typeof type.rest === "string";
     const cleared: Fields = {};
