@@ -16,6 +16,7 @@ import {
 import { hasKey, partsOutside, successorOf, withRange } from "../records/key_ranges.ts";
 import type { OwnedTable } from "./owned_table.ts";
 import { endPosition, Segments } from "./segments.ts";
+import { TouchedRows } from "./touched_rows.ts";
 import type { RowSizes } from "../store/rules.ts";
 
 const usualRowSizes: RowSizes = { deleted: 100, segment: usualSegmentSize, purged: 256 };
@@ -25,6 +26,7 @@ export const allPositions: Interval = ["", endPosition];
 export class EntityRows {
   /** About how many characters the rows have gained. It is negative if they have lost some. */
   growth = 0;
+  readonly touched: TouchedRows = new TouchedRows();
   readonly #table: OwnedTable;
   readonly #sizes: RowSizes;
   readonly #head: Head;
@@ -136,9 +138,14 @@ export class EntityRows {
   }
 
   /** @param before What {@linkcode get} returns for this id. */
-  put(name: string, id: RowId, text: string, before: string | undefined): void {
+  put(
+    name: string,
+    id: RowId,
+    text: string,
+    before: string | undefined,
+    position: string = sortKeyOf(id),
+  ): void {
     const collection = this.#head.collections.get(name) ?? this.#begin(name, 0);
-    const position = sortKeyOf(id);
     const key = keysOf(name, collection).rows + position;
     if (text === before) return;
     if (before === undefined) this.#revive(key);
@@ -162,6 +169,7 @@ export class EntityRows {
 
   /** Deletes the rows of a range, and returns their number. */
   deleteRange(name: string, range: Interval): number {
+    this.touched.forgetTexts(name);
     const collection = this.#head.collections.get(name);
     const [first] = this.positions(name, range, 1);
     const [last] = this.positions(name, range, 1, true);
@@ -220,6 +228,7 @@ export class EntityRows {
     const { rows, end } = keysOf(name, collection);
     const { deleted } = this.#sizes;
     this.#head.collections.delete(name);
+    this.touched.forgetTexts(name);
     this.#isChanged = true;
     this.growth -= collection.count;
     const keys = collection.count > deleted

@@ -15,7 +15,7 @@ export function rowsOfStep(step: Step): StepRows<EntityRows> {
     const rows = scope.isDetached
       ? new EntityRows(temporaryTable())
       : storedRowsOf(step, scope.key);
-    scope.rows = { rows, isMarked: rows.hasDead, touched: new Set() };
+    scope.rows = { rows, isMarked: rows.hasDead };
   }
   return scope.rows as StepRows<EntityRows>;
 }

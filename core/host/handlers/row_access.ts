@@ -55,29 +55,29 @@ export class RowAccess implements RowCollection<Fields, unknown> {
       if (!Number.isSafeInteger(id)) {
         throw new RangeError("its ids have reached the largest number");
       }
-      this.#store(rows, id, row, undefined);
+      this.#store(rows, id, row);
       return id;
     });
   }
 
   put(id: RowId, row: unknown): void {
-    this.#change("put a row into", (rows) => {
-      this.#store(rows, id, row, rows.get(this.#name, positionOf(id)));
-    });
+    this.#change("put a row into", (rows) => this.#store(rows, id, row));
   }
 
   delete(which: RowId | RowRange): number {
-    return this.#change(
-      "delete from",
-      (rows) =>
-        isFields(which)
-          ? rows.deleteRange(this.#name, rangeOf(which, rangeOptions))
-          : Number(rows.delete(this.#name, this.#touch(positionOf(which)))),
-    );
+    return this.#change("delete from", (rows) => {
+      if (isFields(which)) return rows.deleteRange(this.#name, rangeOf(which, rangeOptions));
+      const position = positionOf(which);
+      rows.touched.add(this.#name, which as RowId);
+      return Number(rows.delete(this.#name, position));
+    });
   }
 
   get(id: RowId): Fields | undefined {
-    return this.#read("get a row of", (rows) => this.#rowAt(rows, positionOf(id)));
+    return this.#read(
+      "get a row of",
+      (rows) => this.#decode(rows, id, this.#textOf(rows, id, positionOf(id))),
+    );
   }
 
   list(options: RowListOptions = {}): { id: RowId; row: Fields }[] {
@@ -91,9 +91,10 @@ export class RowAccess implements RowCollection<Fields, unknown> {
         throw new RangeError(`limit is ${limit}, expected 1 to ${rowLimits.step}`);
       }
       return rows.entries(this.#name, range, limit, order === "desc").map(([position, text]) => {
-        const row = this.#rowAt(rows, position, text);
+        const id = valueOfSortKey(position) as RowId;
+        const row = this.#decode(rows, id, text ?? rows.get(this.#name, position));
         assert(row !== undefined, "a listed row exists");
-        return { id: valueOfSortKey(position) as RowId, row };
+        return { id, row };
       });
     });
   }
@@ -102,18 +103,24 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     return this.#read("count", (rows) => rows.count(this.#name));
   }
 
-  #rowAt(rows: EntityRows, position: string, listed?: string): Fields | undefined {
-    this.#touch(position);
-    const text = listed ?? rows.get(this.#name, position);
+  #textOf(rows: EntityRows, id: RowId, position: string): string | undefined {
+    if (typeof id === "number" && Math.floor(id) > rows.lastId(this.#name)) return undefined;
+    return rows.touched.textOf(this.#name, id) ?? rows.get(this.#name, position);
+  }
+
+  /** Counts a row as touched, also if there is none. */
+  #decode(rows: EntityRows, id: RowId, text: string | undefined): Fields | undefined {
+    rows.touched.add(this.#name, id, text);
     try {
       return text === undefined ? undefined : this.#codec.decode(text);
     } catch (error) {
-      const id = JSON.stringify(valueOfSortKey(position));
-      throw new TypeError(`the stored row ${id} cannot be read: ${messageOf(error)}`);
+      throw new TypeError(
+        `the stored row ${JSON.stringify(id)} cannot be read: ${messageOf(error)}`,
+      );
     }
   }
 
-  #store(rows: EntityRows, id: RowId, row: unknown, before: string | undefined): void {
+  #store(rows: EntityRows, id: RowId, row: unknown): void {
     const step = this.#step;
     const { key = "", isDetached } = step.scope ?? {};
     if (key.length > rowLimits.idLength) {
@@ -121,23 +128,17 @@ export class RowAccess implements RowCollection<Fields, unknown> {
         `the key of its entity has ${key.length} characters, expected at most ${rowLimits.idLength}`,
       );
     }
-    this.#touch(positionOf(id));
+    const position = positionOf(id);
+    const before = this.#textOf(rows, id, position);
+    rows.touched.add(this.#name, id, before);
     const text = this.#codec.encode(step.plainValueOf(row), before);
     const problem = validateValueBytes(text);
     if (problem !== undefined) throw new RangeError(`it is ${problem}`);
     checkIndexable(step.instance.definition, this.#name, { key, id, text, before });
     // An empty update creates the entity, so that no row is without its owner.
     if (!isDetached && !dataOf(step).entities.has(key)) step.correct({});
-    rows.put(this.#name, id, text, before);
-  }
-
-  /** Counts a row towards the limit of the step, and returns its position. */
-  #touch(position: string): string {
-    const { touched } = rowsOfStep(this.#step);
-    if (touched.add(`${this.#name} ${position}`).size <= rowLimits.step) return position;
-    throw new RangeError(
-      `a step may touch at most ${rowLimits.step} rows. Spread them over several steps, as with an alarm`,
-    );
+    rows.put(this.#name, id, text, before, position);
+    rows.touched.add(this.#name, id, text);
   }
 
   #change<T>(act: string, change: (rows: EntityRows) => T): T {

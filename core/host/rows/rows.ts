@@ -124,15 +124,23 @@ export class Rows implements StoreReader {
   }
 
   entries(table: Table, from: string, limit: number, range: ScanBound): ScanEntry[] {
+    const isChanged = (changes: Changes | undefined): boolean =>
+      changes?.get(table)?.keys(from, 1, range).length === 1;
+    if (this.#deferred.size === 0 && !isChanged(this.#next) && !isChanged(this.#flushing)) {
+      return this.#storedEntries(table, from, limit, range);
+    }
     const values = new Map<string, string | undefined>();
-    const stored: KeySource = (from, limit, bound = range) => {
-      const entries = this.reading(() => this.#store.entries?.(table, from, limit, bound));
-      if (entries === undefined) return this.#storedKeys(table, from, limit, bound);
-      this.reads++;
-      return entries.map(([key, value]) => (values.set(key, value), key));
-    };
+    const stored: KeySource = (from, limit, bound = range) =>
+      this.#storedEntries(table, from, limit, bound)
+        .map(([key, value]) => (values.set(key, value), key));
     return this.#mergedKeys(stored, table, from, limit, range)
       .map((key) => [key, this.#changed(table, key) ?? values.get(key)]);
+  }
+
+  #storedEntries(table: Table, from: string, limit: number, range: ScanBound): ScanEntry[] {
+    const entries = this.reading(() => this.#store.entries?.(table, from, limit, range));
+    if (entries !== undefined) this.reads++;
+    return entries ?? this.#storedKeys(table, from, limit, range).map((key) => [key]);
   }
 
   #mergedKeys(
