@@ -6,11 +6,13 @@ import { StoreCopy } from "../../box/store/copy.ts";
 import { FileStore, viewStore } from "../../box/store/folder.ts";
 import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { copyStore } from "./copy_store.ts";
+import { headKeyOf } from "../../core/contract/owned_keys.ts";
 
 const name = "store-a.sqlite";
 const rows = [
   ["meta", metaKey, encodeData({ ...blankMeta(1), name, entities: 1 })],
   ["entity", "a", "the value"],
+  ["entity", headKeyOf("a"), "no entity"],
 ] as const;
 
 function backUpTo(folder: string) {

@@ -16,6 +16,7 @@ import {
 import { lostValue } from "../../box/store/row_lines.ts";
 import { inStretches } from "../../box/turns.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
+import { isOwnedKey } from "../../core/contract/owned_keys.ts";
 
 export interface ReadStoreOptions {
   readonly onProgress?: OnProgress | undefined;
@@ -70,7 +71,7 @@ export async function readStore(
     for (const rows of batchesIn(view, table)) {
       copy?.apply(rows.map(([key, value]) => [table, key, value ?? lostValue]));
       for (const [key, value] of rows) length += key.length + (value?.length ?? 0);
-      if (table === "entity") count += rows.length;
+      if (table === "entity") count += rows.filter(([key]) => !isOwnedKey(key)).length;
       tell(() => `${copy === undefined ? "checked" : "copied"} ${megabytes(length)} of ${name}`);
       await pause();
       signal?.throwIfAborted();

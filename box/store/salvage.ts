@@ -19,6 +19,7 @@ import { openToWrite, SqliteReader } from "./sqlite.ts";
 import { commitTo, loadCommitParts } from "./transaction.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert, unlessThrown } from "../../core/error.ts";
+import { ownedPrefix } from "../../core/contract/owned_keys.ts";
 
 interface SalvageRequest {
   readonly path: string;
@@ -59,6 +60,7 @@ const threadParts = {
   tables,
   lostChecksum,
   lostPrefix,
+  ownedPrefix,
 };
 
 type Parts = typeof threadParts & SalvageRequest;
@@ -139,7 +141,9 @@ function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
       for (const insert of inserts) insert.run(note, checksumOf(note, ""));
     }
   }
-  const counted = draft.prepare("select count(*) as entities from entity_checksums").get();
+  const counted = draft.prepare(
+    "select count(*) as entities from entity_checksums where instr(key, ?) != 1",
+  ).get(parts.ownedPrefix);
   return { ...counted as { entities: number }, emptied };
 }
 

@@ -17,6 +17,7 @@ import { StoreFolder } from "../folder.ts";
 import { pagesOf } from "../pages.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "../scrub.ts";
 import { loadModules } from "../database.ts";
+import { headKeyOf } from "../../../core/contract/owned_keys.ts";
 
 const keys = Array.from({ length: 2500 }, (_, at) => `k${at}`);
 const valueOf = (key: string) => `é ${key}`.repeat(key === "k1" ? 3000 : 2);
@@ -98,6 +99,13 @@ for (const tree of ["sqlite_schema", "work", "work_checksums", "sqlite_autoindex
     assertEquals(rig.run(`${indexes} and tbl_name in ('work', 'indexed')`), 2);
   });
 }
+
+Deno.test("a salvage does not count the keys that entities own as entities", async () => {
+  await using rig = filled(["entity", headKeyOf("k0"), "{}"]);
+  rig.zeroRoot("entity");
+  assertEquals(await rig.salvage(), []);
+  assertEquals(readMeta(rig.store, rig.store.name).entities, keys.length);
+});
 
 Deno.test("a salvage loses nothing by one wrong copy of a key or a checksum", async () => {
   await using rig = filled();
