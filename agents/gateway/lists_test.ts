@@ -25,13 +25,18 @@ const article = defineAgent({
   },
   requests: { put: "view" },
   queries: { get: "view", secret: "view" },
-  fromClients: ["put", "get"],
+  fromClients: ["put", "get", "rows.labels"],
   durable: z.object({ at: z.number().default(0), tags: z.array(z.string()).default([]) }),
   index: ({ at, tags }) => ({ at, tags, offset: at % 2, "at.in": at % 3 }),
   sortable: ["at", "offset"],
   search: ({ at, tags }) => [at % 2 === 0 ? "Printer jam" : "Café printer", ...tags],
+  rows: {
+    labels: { schema: z.object({ tag: z.string() }), search: ({ tag }) => tag },
+    drafts: { schema: z.object({}) },
+  },
   on: {
     put(_, { at, tags }, ctx) {
+      tags.slice(0, 2).forEach((tag, id) => ctx.rows.labels.put(id, { tag }));
       ctx.update({ at, tags });
       ctx.answer({ type: "view", text: "" });
     },
@@ -90,6 +95,20 @@ function site(home: object = homes["one box"], list = ["articles"], definition =
 }
 
 for (const [where, home] of Object.entries(homes)) {
+  Deno.test(`gateway lists only the rows that fromClients names, on ${where}`, () => {
+    const { call } = site(home);
+    const rows = [{ key: "b", id: 1, row: { tag: "b" } }, { key: "b", id: 0, row: { tag: "all" } }];
+    assertEquals(call("../rows/labels/list?key=b&orderBy=id:desc"), { status: 200, rows });
+    const found = call("../rows/labels/list", { key: { in: ["a", "b"] }, search: "b" });
+    assertEquals(found.rows, rows.slice(0, 1));
+    assertEquals(call("../rows/labels/count?search=all").count, 5);
+    assertEquals(call("../rows/labels/list", { key: null }).field, "key");
+    assertEquals(call("../rows/labels/list", { ask: { type: "get" } }).status, 400);
+    assertMatch(call("../rows/drafts/list").error, /name "rows.drafts" in its fromClients/);
+    assertEquals(call("list", { rows: "drafts" }).status, 400);
+    assertMatch(call("list?rows=drafts").error, /no field "rows"/);
+  });
+
   Deno.test(`gateway filters, orders, skips and counts on ${where}`, () => {
     const { call, keys } = site(home);
     assertEquals(keys("list?tags=all&at.gte=9&at.lt=12&orderBy=at:desc"), "dcb");
@@ -343,4 +362,8 @@ Deno.test("countBy without a limit answers with all values, or fails if they are
     return JSON.parse(advanceListing(listing, { count: values, counts })?.body ?? "");
   };
   assertEquals([answerTo(1500).counts.length, answerTo(3000).code], [1500, "tooLarge"]);
+});
+
+Deno.test("gateway lists no rows of an agent that its attr list does not name", () => {
+  assertEquals(site(homes["one box"], []).call("../rows/labels/list").status, 404);
 });

@@ -32,6 +32,7 @@ import {
 import type { Guest } from "../box_options.ts";
 import { RecentMap } from "../recent_map.ts";
 import { clientNameOfRows } from "../../core/contract/rows.ts";
+import { quote } from "../../core/text/wording.ts";
 
 /** Receives the mail for a client. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;
@@ -235,8 +236,9 @@ export class ClientTable {
     const definition = this.#options.definitions.get(receiver.type) ?? {};
     if (!takesSubscribers(definition)) return "the agent takes nothing from clients";
     // A list shows whole rows, which a query that clients may not send would otherwise guard.
-    const name = typeof rows === "string" && clientNameOfRows(rows.slice(0, claimLengthMax));
-    if (name && !isOpen(definition, name)) return `fromClients does not name "${name}"`;
+    if (typeof rows === "string" && !isOpen(definition, clientNameOfRows(rows))) {
+      return `fromClients does not name ${quote(clientNameOfRows(rows))}`;
+    }
     return validateRight(proof, "write");
   }
 

@@ -27,6 +27,7 @@ export const ownRowFields: readonly string[] = ["key", "id"];
 /** What an agent declares of its lists. */
 export interface ListedAgent {
   readonly sortable?: readonly SortableEntry[] | undefined;
+  readonly index?: unknown;
   readonly search?: unknown;
   readonly rows?: { readonly [name: string]: Omit<ListedAgent, "rows"> } | undefined;
 }

@@ -163,6 +163,8 @@ export interface Results {
     readonly hasSearch?: true;
     /** With `sortable`: the names of the agent's collections of rows, if it has any. */
     readonly collections?: readonly string[];
+    /** With `sortable`, in a list of rows: the fields of their index, as far as its source shows them. */
+    readonly rowFields?: readonly string[];
   };
   /** `correction` answers `set`, if the entity exists. */
   "ovid.entity": EntityView & { readonly correction?: CorrectionPreview };

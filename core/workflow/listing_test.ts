@@ -225,3 +225,21 @@ Deno.test("a run adds the parts of a sum exactly, once all of its replicas do", 
     assertEquals(run.status().output, expected);
   }
 });
+
+Deno.test("a run lists and counts rows, and gets their dates back", () => {
+  const deck = defineAgent({
+    type: "cards",
+    keyedBy: "key",
+    protocol: { put: z.object({ key, color: z.string() }) },
+    requests: { put: null },
+    durable: z.object({}),
+    rows: { turns: { schema: z.object({ at: z.date() }) } },
+    on: { put: (_, __, { rows }) => void rows.turns.add({ at: new Date(7) }) },
+  });
+  const run = started(function* (flow) {
+    const { rows: [{ key, id, row }] } = yield* flow.list("cards", { rows: "turns", key: "c1" });
+    return [key, id, row.at.getTime(), yield* flow.count("cards", { rows: "turns" })];
+  }, { calls: { cards: deck } });
+  run.agent.answerLists("cards", cardsOf(3, deck));
+  assertEquals(run.status().output, ["c1", 1, 7, 3]);
+});

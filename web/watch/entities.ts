@@ -1,4 +1,4 @@
-// The view "Entities": a table of the entities of one agent, with a search and filters.
+// The view "Entities": a table of the entities of one agent, or of their rows, with a search and filters.
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
@@ -25,6 +25,7 @@ import { changeSearch, ListOptions } from "./list_options.ts";
 import { conditionsIn, formatPlace, type PageLocation } from "./place.ts";
 import type { AgentProps } from "./work.ts";
 import { withDates } from "../../core/text/index_time.ts";
+import { collectionField, tableOfRows } from "./rows.ts";
 
 /** The most index fields that get a column. Each entity may have different ones. */
 const fieldsMax = 32;
@@ -34,28 +35,36 @@ interface KnownIndex {
   readonly fields: readonly string[];
   readonly sortable: readonly string[];
   readonly hasSearch: boolean;
+  readonly collections: readonly string[];
 }
 
-export function Entities(props: AgentProps): ComponentChild {
+/** Each collection has its own index, so the table forgets what it knows of another. */
+export const Entities = (props: AgentProps): ComponentChild =>
+  h(Listing, { ...props, key: props.place.rows ?? "" });
+
+function Listing(props: AgentProps): ComponentChild {
   const { agent, revision } = props;
   const place = { ...props.place, agent };
-  const { prefix = "", failing = false, after, search, orderBy, ask, count } = place;
+  const { rows, prefix = "", failing = false, after, search, orderBy, ask, count } = place;
   const conditions = conditionsIn(place);
   // The offset applies only to the first page: a cursor already lies past the skipped entities.
   const offset = after === undefined ? place.offset : undefined;
-  const query = { prefix, conditions, search, failing, orderBy, offset, after, ask };
+  const query = { rows, prefix, conditions, search, failing, orderBy, offset, after, ask };
   const found = useAnswer({ type: "entities", agent, ...query, limit: pageSize }, revision);
   // Remember the fields of earlier answers, so that their filters stay when a search finds nothing.
-  const known = useRef<KnownIndex>({ fields: [], sortable: [], hasSearch: false });
+  const known = useRef<KnownIndex>({ fields: [], sortable: [], hasSearch: false, collections: [] });
   const { items = [], failed = [], sortable = known.current.sortable } = found.answer ?? {};
+  const { collections = known.current.collections, rowFields = [] } = found.answer ?? {};
   const named = [
+    ...rowFields,
     ...items.flatMap(({ index = {} }) => Object.keys(index)),
     ...conditions.map(([field]) => field),
     ...sortable,
   ];
   const fields = [...new Set([...known.current.fields, ...named])].slice(0, fieldsMax);
   const hasSearch = found.answer ? found.answer.hasSearch === true : known.current.hasSearch;
-  known.current = { fields, sortable, hasSearch };
+  known.current = { fields, sortable, hasSearch, collections };
+  const noun = nounOf(place);
   const isFiltered = prefix !== "" || failing || (after ?? offset ?? search) !== undefined ||
     conditions.length > 0;
   return [
@@ -64,9 +73,10 @@ export function Entities(props: AgentProps): ComponentChild {
     count !== undefined && h(Counts, { ...props, key: count }),
     answered(found, ({ next }) => [
       items.length + failed.length === 0 &&
-      quiet(isFiltered ? "No entity matches." : "No entities yet."),
+      quiet(isFiltered ? `No ${noun.one} matches.` : `No ${noun.many} yet.`),
       failed.length > 0 && tableOfFailed(agent, failed),
-      items.length > 0 && table(
+      items.length > 0 && rows !== undefined && tableOfRows(agent, items),
+      items.length > 0 && rows === undefined && table(
         "Entities",
         [
           "Key",
@@ -81,9 +91,15 @@ export function Entities(props: AgentProps): ComponentChild {
   ];
 }
 
+const nounOf = ({ rows }: PageLocation) =>
+  rows === undefined ? { one: "entity", many: "entities" } : { one: "row", many: "rows" };
+
 function tableOfFailed(agent: string, failed: readonly FailedEntity[]): ComponentChild {
   const rows = failed.map(({ key, code, why }) => (
-    { id: key, cells: [entityLink(agent, key), foldedText(`${code}: ${why}`, "failed")] }
+    {
+      id: `${key} ${why}`,
+      cells: [entityLink(agent, key), foldedText(`${code}: ${why}`, "failed")],
+    }
   ));
   return table("Unanswered", ["Key", "Why it has no answer"], rows);
 }
@@ -114,10 +130,10 @@ function cellsOf(
 
 function filters(
   place: PageLocation,
-  { fields, hasSearch }: KnownIndex,
+  { fields, hasSearch, collections }: KnownIndex,
   items: readonly EntitySummary[],
 ): ComponentChild {
-  const { agent, prefix = "", search = "", where = {}, failing = false } = place;
+  const { agent, rows, prefix = "", search = "", where = {}, failing = false } = place;
   const change = (changed: PageLocation) => changeSearch(place, changed);
   const filter = (field: string) => (value: string) => {
     const { [field]: _, ...others } = where;
@@ -141,11 +157,13 @@ function filters(
   return h(
     "div",
     { role: "search" },
-    searchField("Key begins with", prefix, (text) => change({ prefix: text || undefined }), {
-      id: "search",
-      placeholder: "Enter opens a whole key",
-      onKeyDown,
-    }),
+    collectionField(place, collections),
+    rows === undefined &&
+      searchField("Key begins with", prefix, (text) => change({ prefix: text || undefined }), {
+        id: "search",
+        placeholder: "Enter opens a whole key",
+        onKeyDown,
+      }),
     // The URL may have a search that the agent refuses, and the user must be able to clear that.
     (hasSearch || search !== "") &&
       searchField("Text has the words", search, (text) => change({ search: text || undefined }), {
@@ -160,7 +178,8 @@ function filters(
       }),
       h("datalist", { id: `values${at}` }, suggestions(field)),
     ]),
-    checkbox("Only failing", failing, () => change({ failing: !failing }), { class: "check" }),
+    rows === undefined &&
+      checkbox("Only failing", failing, () => change({ failing: !failing }), { class: "check" }),
   );
 }
 
@@ -171,6 +190,7 @@ function Counts({ agent, place, revision }: AgentProps): ComponentChild {
   const found = useAnswer({
     type: "count",
     agent,
+    rows: place.rows,
     conditions: conditionsIn(place),
     search: place.search,
     by,
@@ -185,7 +205,7 @@ function Counts({ agent, place, revision }: AgentProps): ComponentChild {
         "p",
         null,
         h("strong", null, formatNumber(count)),
-        count === 1 ? " entity matches." : " entities match.",
+        count === 1 ? ` ${nounOf(place).one} matches.` : ` ${nounOf(place).many} match.`,
         summed !== undefined && sum !== undefined &&
           [" The sum of ", userText(summed), " is ", h("strong", null, formatSum(sum)), "."],
       ),

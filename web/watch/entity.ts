@@ -11,6 +11,7 @@ import { RunSummary } from "./run_summary.ts";
 import { stepTable, waitNote } from "./steps.ts";
 import { shownLengthMax, valueLines } from "./values.ts";
 import { type AgentProps, controlHint, workTable } from "./work.ts";
+import { rowCounts } from "./rows.ts";
 
 export function Entity(props: AgentProps): ComponentChild {
   const { agent, place: { key = "", step }, revision } = props;
@@ -49,6 +50,7 @@ export function Entity(props: AgentProps): ComponentChild {
         hasSteps
           ? h("details", null, h("summary", null, "Stored data"), stateOf(entity))
           : stateOf(entity),
+        entity.exists && rowCounts(agent, entity),
         h(Correction, { ...props, entity, key: `correct ${agent} ${entity.key}` }),
         !entity.exists &&
         link({ view: "entities", agent, prefix: key }, "Find keys that begin with it"),

@@ -62,7 +62,8 @@ export function ListOptions(props: ListOptionsProps): ComponentChild {
         max: queryLimits.offset,
         placeholder: "0",
       }),
-      searchField("Ask each", ask, setter("ask"), { placeholder: "query name or JSON" }),
+      place.rows === undefined &&
+        searchField("Ask each", ask, setter("ask"), { placeholder: "query name or JSON" }),
       fields.length > 0 && h(ConditionForm, props),
     ),
     addedConditions(place),
@@ -152,7 +153,7 @@ function shownValue(field: string, text: string): string {
   return typeof shown === "string" ? shown : text;
 }
 
-function selectField(
+export function selectField(
   label: string,
   value: string,
   choices: readonly SelectOption[],

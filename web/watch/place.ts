@@ -8,6 +8,7 @@ const views = ["health", "entities", "failing", "held", "messages"] as const;
 const texts = [
   "agent",
   "key",
+  "rows",
   "prefix",
   "search",
   "name",

@@ -202,6 +202,27 @@ for (const [name, [edits, env, fields]] of Object.entries(deploys)) {
   });
 }
 
+Deno.test("a deploy changes only the fields of a collection that may depend on it", async () => {
+  const source = "({ n }) => ({ n, big: isBig(n) })";
+  const plugin = `import { isBig } from "./helper.ts";
+    const mails = { index: ${source} };
+    export default { rows: { mails }, on: { get: () => MODE } };`;
+  const mailsOf = async (files) => {
+    const derived = { rowIndexes: new Map([["mails", { version: 1, index: source }]]) };
+    const parts = { index: undefined, derived };
+    return (await loaded({ "agent.ts": plugin, ...files }, {}, parts)).derived.rowIndexes.get(
+      "mails",
+    );
+  };
+  const edits = [
+    { "agent.ts": plugin.replace("MODE", "MODE.trim()") },
+    { "helper.ts": helper.replace("n >", "n >=") },
+  ];
+  const before = await mailsOf({});
+  const after = await Promise.all(edits.map(mailsOf));
+  assertEquals(after.map((each) => changesOf(before, each)), ["", "big"]);
+});
+
 Deno.test("all of a program counts for a definition that it passes itself", async () => {
   const programOf = (files) => loaded(files, {}, {}, true);
   assertEquals(changesOf(await programOf({}), await programOf(handlerEdit)), "big,tier");

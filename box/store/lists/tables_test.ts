@@ -7,7 +7,7 @@ import { filterOf } from "../../../core/host/inspect/conditions.ts";
 import { queryLimits } from "../../../core/messages/list_query.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { sortKeyOf } from "../../../core/data/sort_key.ts";
-import { formatFields } from "../../../core/host/index/index_rows.ts";
+import { formatFields, indexPrefixOf } from "../../../core/host/index/index_rows.ts";
 import { MapStore } from "../../../core/host/store/map_store.ts";
 import { blankMeta, indexedStoreVersion, metaKey } from "../../../core/host/store/meta.ts";
 import { agentId } from "../../../core/id.ts";
@@ -27,6 +27,9 @@ import { listLayout } from "./tables.ts";
 const values = ["a", "b c", "é\0", 7, -0.5, true, null, undefined, ["a", "z", 7, 7], []];
 const texts = ["", "Printer jam", "printer", "東京都 jam", "x".repeat(100)];
 
+/** SQLite would take these names for the same. */
+const collections = ["mails", "Mails"];
+
 function rigOf(format = indexedStoreVersion) {
   const workspace = new Workspace();
   const stores = new StoreFolder(workspace.path);
@@ -45,14 +48,14 @@ function rigOf(format = indexedStoreVersion) {
     model.commit(changes);
     return stores.write(store, changes);
   };
-  const drawn = (key: string, hasText: boolean): RowChange[] => {
+  const drawn = (key: string, hasText: boolean, prefix = ""): RowChange[] => {
     const fields = { 'a"\\': pick(random, values), at: pick(random, [1, "x", undefined]) };
     const words = hasText ? formatWords(pick(random, texts)) : "";
     const row = formatFields({ sortable: ["at"], fields, hasWords: words !== "" });
     const exists = random() < 0.9;
     return [
-      ["indexed", `fields ${key}`, exists ? row : null],
-      ["indexed", `words ${key}`, exists && words || null],
+      ["indexed", `${prefix}fields ${key}`, exists ? row : null],
+      ["indexed", `${prefix}words ${key}`, exists && words || null],
     ];
   };
   return {
@@ -67,7 +70,12 @@ function rigOf(format = indexedStoreVersion) {
       write([
         metaOf(as),
         ...Array.from({ length: count }, () => `k${Math.floor(random() * range)}`)
-          .flatMap((key) => drawn(key, as === indexedStoreVersion)),
+          .flatMap((key) => [
+            ...drawn(key, as === indexedStoreVersion),
+            ...format === indexedStoreVersion
+              ? drawn(key, true, indexPrefixOf(pick(random, collections)))
+              : [],
+          ]),
       ]),
     run(sql: string) {
       using database = new (loadModules().DatabaseSync)(path);
@@ -75,7 +83,7 @@ function rigOf(format = indexedStoreVersion) {
       store.reader.refresh();
     },
     async scrub() {
-      let at = { tables: [...tables, ...scrubbedListTables([])], from: "" };
+      let at = { tables: [...tables, ...scrubbedListTables(collections)], from: "" };
       while (at !== null) at = await stores.scrub(name, at);
     },
     async salvage() {
@@ -89,8 +97,13 @@ function rigOf(format = indexedStoreVersion) {
 const all = { conditions: [], terms: [], order: [], from: "" };
 const everyKey = { kind: "keys", from: "" } as const;
 
-/** All that can be read of a store's index. */
-function contentsOf(store: Store) {
+/** All that can be read of a store's indexes. */
+const contentsOf = (store: Store) => ({
+  ...contentsOfIndex(store),
+  ofRows: collections.map((collection) => contentsOfIndex(store, collection)),
+});
+
+function contentsOfIndex(store: Store, collection?: string) {
   return store.readIndex((index) => ({
     isComplete: index.isComplete,
     tallies: ['a"\\', "at"].map((field) => index.tallies(field, allSortKeys, 100)),
@@ -103,7 +116,7 @@ function contentsOf(store: Store) {
     found: ["print", "jam 京都", "x".repeat(99)].map((text) =>
       index.places({ ...all, candidates: { kind: "words", terms: termsOf(text) } }, 100_000)
     ),
-  }));
+  }), collection);
 }
 
 slow.test("the tables follow the rows through transactions, a rewrite and a copy", async () => {
@@ -181,6 +194,7 @@ const damages = [
   "update list_field set has_arrays = 0",
   "delete from list_text where id = (select max(id) from list_text)",
   "delete from list_token where rowid = (select max(id) from list_text)",
+  "update rows_$Mails$list_tally set count = count + 1 where field = -1",
 ];
 
 slow.test("a scrub finds damage to each table, and a salvage makes them anew", async () => {

@@ -326,22 +326,22 @@ export class IndexReader {
    * empty list.
    */
   validateField(option: string, field: string): string | undefined {
-    const { definition } = this;
-    const known = this.#knownFields;
-    const isKnown = known.length === 0 || known.includes(field) ||
-      this.hasValue(field) || !this.isComplete ||
+    const source = indexSourceOf(this.definition);
+    const all = this.collection && literalFieldsOf(source)?.concat(ownRowFields);
+    const known = all ?? this.#someFields;
+    const mayHave = () =>
+      known.length === 0 || this.hasValue(field) || !this.isComplete ||
       // Only some states may have the field, so look for its name in the source of `index` too.
-      indexSourceOf(definition).split(/[^\w$]+/).includes(field);
+      source.split(/[^\w$]+/).includes(field);
+    const isKnown = known.includes(field) || (all === undefined && mayHave());
     if (isKnown) return;
     const expected = `expected one of ${known.join(", ")}`;
     return `${option}: the index has no field ${JSON.stringify(field)}, ${expected}`;
   }
 
   /** Some fields that the index certainly has. A row has no initial state that would tell. */
-  get #knownFields(): string[] {
+  get #someFields(): string[] {
     if (this.collection === undefined) return Object.keys(this.initialFields());
-    const written = literalFieldsOf(indexSourceOf(this.definition));
-    if (written !== undefined) return [...written, ...ownRowFields];
     const fields = this.readStored((stored) => stored.fields(4 * indexLimits.fields));
     return [...new Set([...fields, ...this.present.fields(Infinity)])]
       .filter((field) => !field.startsWith("["));

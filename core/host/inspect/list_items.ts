@@ -6,7 +6,9 @@ import { readJson } from "../../data/json.ts";
 import { isWithinBytes, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import type { EntitySummary, Inspections, Results } from "../../messages/inspection.ts";
 import { type Found, pageOf, placeLength } from "./pages.ts";
-import { type ListedAgent, listOptionsOf } from "../../contract/rows.ts";
+import { type ListedAgent, listOptionsOf, ownRowFields } from "../../contract/rows.ts";
+import { ownValue } from "../../data/record.ts";
+import { literalFieldsOf } from "../../definitions/literal_fields.ts";
 
 /** An entity of a page, or its JSON. An entity with an `error` is never JSON. */
 export type ListItem = EntitySummary | string;
@@ -59,7 +61,13 @@ export function listResultOf(
     sortable,
     ...hasSearch && { hasSearch },
     ...agent.rows && { collections: Object.keys(agent.rows) },
+    ...question.rows !== undefined && { rowFields: rowFieldsOf(agent, question.rows) },
   };
+}
+
+function rowFieldsOf({ rows = {} }: ListedAgent, collection: string): string[] {
+  const index = ownValue(rows, collection)?.index;
+  return [...ownRowFields, ...index ? literalFieldsOf(String(index)) ?? [] : []];
 }
 
 const entityOf = (item: ListItem): EntitySummary =>

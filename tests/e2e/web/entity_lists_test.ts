@@ -204,3 +204,51 @@ browserTest("ovid watch filters, orders, asks and counts", () =>
       await see('[role="alert"]', "expected one of get");
     });
   }));
+
+/** An article also has a comment for each of its tags. */
+const commented = article.replace(
+  "  on: {",
+  `  rows: { comments: {
+    schema: z.object({ text: z.string(), likes: z.int() }),
+    index: ({ likes }) => ({ likes }),
+    search: ({ text }) => text,
+  } },
+  on: {`,
+).replace(
+  "ctx.update(",
+  "for (const text of tags) ctx.rows.comments.add({ text, likes: at });\n$&",
+);
+
+Deno.test("ovid entities lists and counts rows, and ovid entity leads there", () =>
+  withArticles(async (grid) => {
+    const run = async (command: string, flags: string) => {
+      await using running = new Running([command, grid, "articles", ...flags.split(" ")]);
+      assertEquals((await running.end()).code, 0, running.stderr);
+      return running.stdout;
+    };
+    assertMatch(await run("entity", "a7"), /rows +2 comments\n.*--rows comments --where key=a7/s);
+    assertMatch(
+      await run("entities", "--rows comments --where key=a7 --order-by id:desc --limit 1"),
+      /KEY +ID +ROW\na7 +2 +{"text":"t1","likes":7}\n.*To list more: .*--rows comments/s,
+    );
+    assertEquals(await run("entities", "--rows comments --search t0 --sum likes"), "2340\n");
+  }, commented));
+
+browserTest("ovid watch lists, searches and counts rows", () =>
+  withArticles(async (grid) => {
+    await using watch = new Running(["watch", grid]);
+    const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
+    await withPage(`${url}#view=entities&agent=articles&key=a7`, async (page) => {
+      const { see, field } = controlsOf(page);
+      await page.getByRole("link", { name: "comments" }).click();
+      await see("tbody", `a71${markup}7a72t17`);
+      await field("key").fill("");
+      await field("Text has the words").fill("t0");
+      await field("Count").selectOption("sum of likes");
+      await see(".counts", "40 rows match. The sum of likes is 2,340.");
+      await field("Show").selectOption("entities");
+      await see("thead", "tags");
+      await field("Show").selectOption("rows: comments");
+      await see("thead", "likes");
+    });
+  }, commented));
