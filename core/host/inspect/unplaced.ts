@@ -87,10 +87,11 @@ export function findUnknown(
 
 function unindexedIn(index: IndexReader, fields: readonly string[]): FailedEntity[] {
   return findUnknown(index, fields, most.named).map((rowKey) => {
-    const row = placeOfRow(textOfRowKey(rowKey));
+    const key = textOfRowKey(rowKey);
+    const row = index.collection && placeOfRow(key);
     const what = row ? `row ${JSON.stringify(valueOfSortKey(row.position))} of ${row.name}` : "it";
     const why = `the code cannot index ${what}, so it may belong in this list`;
-    return { key: shownKey(rowKey), code: "threw", why };
+    return { key: row ? ownerOf(key) : shownKey(rowKey), code: "threw", why };
   });
 }
 
@@ -111,4 +112,4 @@ function lostEntitiesOf(step: Step): readonly FailedEntity[] {
   });
 }
 
-const shownKey = (rowKey: string): string => ownerOf(textOfRowKey(rowKey)).slice(0, placeLength);
+const shownKey = (rowKey: string): string => textOfRowKey(rowKey).slice(0, placeLength);
