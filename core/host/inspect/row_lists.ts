@@ -89,6 +89,7 @@ function itemMakerOf(step: Step, list: RowList): (row: FoundRow) => ListItem {
     }
     const { key, json } = last;
     if (onlyKeys) return wantsTexts ? `{"key":${json}}` : { key };
+    if (known instanceof Error) return { key, error: { code: "lost", why: known.message } };
     const position = textOfRowKey(rowKey.slice(rowKey.lastIndexOf(" ", rowKey.length - 2) + 1));
     const id = JSON.stringify(valueOfSortKey(position) as RowId);
     try {

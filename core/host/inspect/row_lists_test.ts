@@ -6,6 +6,8 @@ import { rig } from "../../../sim/rig/rig.ts";
 import { Accounts } from "../../../tests/rigs/stored.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { keysIn } from "../../store.ts";
+import { headKeyOf } from "../../contract/owned_keys.ts";
+import { formatLostEntity } from "../records/entity_row.ts";
 
 const schema = z.object({ text: z.string() });
 
@@ -134,6 +136,14 @@ Deno.test("a list shows new defaults and upgraded rows, and a row that fails doe
   const upgrade = { 2: ({ text }) => ({ number: JSON.parse(text) }) };
   agent.restart(channelOf({ schema: z.object({ number: z.int() }), upgrade }, { version: 2 }));
   assertEquals(rowsNow(), [{ number: 1 }, "threw"]);
+});
+
+Deno.test("an entity whose rows are lost fails alone in a list of all rows", () => {
+  const agent = new Accounts(channelOf());
+  for (const key of ["a", "b", "c"]) agent.act(key, "text");
+  agent.data.setOwned([headKeyOf("b"), formatLostEntity(1)]);
+  const { items } = ask(agent, "list");
+  assertEquals(items.map(({ key, id, error }) => key + (id ?? error.code)), ["a1", "blost", "c1"]);
 });
 
 Deno.test("a page of one entity's rows reads the store as often, however many rows there are", () => {

@@ -4,7 +4,7 @@
 import { headKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
 import type { Inspections } from "../../messages/inspection.ts";
-import { boundOf, keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { boundOf, isLostRow, isStoreError, keyAfter, rowKeyOf, textOfRowKey } from "../../store.ts";
 import {
   endOf,
   type IndexTotals,
@@ -14,16 +14,17 @@ import {
   type SortOrder,
   splitPlace,
 } from "../../store_index.ts";
-import { allPositions } from "../collections/entity_rows.ts";
+import { allPositions, type EntityRows } from "../collections/entity_rows.ts";
 import { addTo } from "../index/memory_index.ts";
 import { dataOf, type Step } from "../step.ts";
 import { filterOf, orderOf } from "./conditions.ts";
 import { ListedCollection } from "./listed_collection.ts";
 import type { ItemStream } from "./pages.ts";
 import type { StepTotals } from "./totals.ts";
+import { messageOf } from "../../error.ts";
 
-/** A row of a page, with its text if that was read with its key. */
-export type FoundRow = readonly [rowKey: string, text?: string | undefined];
+/** A row of a page, with its text if that was read with its key; or an entity's head, with why it is lost. */
+export type FoundRow = readonly [rowKey: string, text?: string | Error | undefined];
 
 /** How many entities one step visits, and how many rows it counts one by one. */
 const stepMax = { owners: 256, rows: 4096 };
@@ -76,7 +77,11 @@ export class RowRanges {
     for (const owner of this.#ownersFrom(from)) {
       const head = headKeyOf(owner);
       if (visited++ === stepMax.owners) return rowKeyOf(head);
-      const rows = this.#collection.rowsOf(owner);
+      const rows = this.#rowsOrLoss(owner);
+      if (rows instanceof Error) {
+        if (rowKeyOf(head) >= from) limit = yield [rowKeyOf(head), [rowKeyOf(head), rows]];
+        continue;
+      }
       const start = head + rows.startOf(name);
       for (let [low, high] of this.#rangesFrom(rowKeyOf(start), from)) {
         for (let size = 0, found = 0; found === size;) {
@@ -119,6 +124,16 @@ export class RowRanges {
       }
     }
     return totals;
+  }
+
+  /** An entity's rows. In a list by key, the loss of its head is an item, so that the others are still listed. */
+  #rowsOrLoss(owner: string): EntityRows | Error {
+    try {
+      return this.#collection.rowsOf(owner);
+    } catch (error) {
+      if (this.order.length > 0 || (isStoreError(error) && !isLostRow(error))) throw error;
+      return new Error(messageOf(error));
+    }
   }
 
   /** The wanted entities that may have a row at a place or after it. */

@@ -8,6 +8,7 @@ import { IndexedRows } from "./indexed_rows.ts";
 import { placeOfRow } from "../records/owned_head.ts";
 
 export interface CollectionData extends IndexedData {
+  readonly name: string;
   readonly entities: IndexedRows;
 }
 
@@ -87,6 +88,7 @@ export class CollectionIndexes {
     const { store, rows, options } = owners;
     const index = new EntityIndex(store, rows, summary, name);
     this.#byName.set(name, {
+      name,
       index,
       entities: new IndexedRows(name, index, rows, owners.entities),
       rows,
