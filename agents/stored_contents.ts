@@ -119,6 +119,12 @@ class StoredContents implements Contents {
     return roleOf(this.#entry.type) !== "replica" && hasRecordsToApply(image, storage.stores);
   }
 
+  holdersOf(field: string): Iterable<string> | undefined {
+    return (this.#isSandboxed ? undefined : this.#unconverted())
+      ?.filter(([, { state: { [field]: items } }]) => Array.isArray(items) && items.length > 0)
+      .map(([key]) => describeOwner("entity", key));
+  }
+
   valuesOf(subject: string): Iterable<Compared> | undefined {
     if (this.#isSandboxed) return undefined;
     const collection = collectionIn(subject);

@@ -26,7 +26,13 @@ import type { DurableImage } from "../core/messages/envelope.ts";
 import type { AgentEntry } from "../core/grid/grid.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import * as vr from "./vr/state.ts";
-import { type OwnedRow, ownedRowsIn } from "../core/host/records/owned_rows.ts";
+import {
+  type OwnedRow,
+  ownedRowsIn,
+  type OwnedSource,
+  rowsWithItems,
+} from "../core/host/records/owned_rows.ts";
+import { unlessThrown } from "../core/error.ts";
 
 const journalIn = ({ state }: GroupApplication): ReplicatedJournal =>
   state as unknown as ReplicatedJournal;
@@ -44,7 +50,7 @@ export interface StoredStates<Key = string | null> {
   get(key: Key): unknown;
   /** The stored JSON of a state that `get` has just returned; undefined if loading may have changed it. */
   jsonOf?(key: Key, state: unknown): string | undefined;
-  /** The rows that the entities own. */
+  /** The rows that the entities own, with the items of arrays that are to become rows. */
   rows?(): Generator<OwnedRow, void>;
 }
 
@@ -64,11 +70,19 @@ export function statesIn(reading: EntityReader): StoredStates<string> {
     keys: () => entityKeysIn({ keys }),
     get: (key) => reading((entities) => entities.peek(key)),
     jsonOf: (key, state) => reading((entities) => storedJsonOf(entities, key, state)),
-    rows: () =>
-      ownedRowsIn({
+    *rows() {
+      const source: OwnedSource = {
         allKeys: (from, limit) => reading((entities) => entities.allKeys(from, limit)),
         rowOf: (key) => reading((entities) => entities.rowOf(key)),
-      }),
+      };
+      const { definition } = reading(({ code }) => code);
+      if (definition.derived?.migratedArrays === undefined) return yield* ownedRowsIn(source);
+      for (const key of entityKeysIn({ keys })) {
+        // Whoever reads the states reports one that cannot be loaded.
+        const state = unlessThrown(() => reading((entities) => entities.peek(key)));
+        yield* rowsWithItems(source, definition, key, state);
+      }
+    },
   };
 }
 

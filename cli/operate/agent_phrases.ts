@@ -45,6 +45,7 @@ const phrases: {
       : `builds its index (${indexed} of ${entities}${describeWaitingLists(indexing)})`,
   ],
   storesDefaults: () => ["has defaults to store"],
+  migratesArrays: () => ["has arrays to store as rows"],
   holdsWork: () => ["holds its activities"],
   holdsBackQuestionsOf: (agents) => [`holds back questions of ${agents} (too many are open)`],
   subscribers: asField("subscribers"),

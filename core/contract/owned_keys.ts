@@ -4,6 +4,7 @@
 //   OWNER                   the entity's head: see ../host/records/owned_head.ts
 //   OWNER NAME LIFE ID      a row of the collection NAME
 //   OWNER NAME LIFE#ID      the count of its rows from this id on: see ../host/collections/segments.ts
+//   OWNER ?NAME             the ids that are left in an array that becomes NAME: see ../host/records/array_items.ts
 //   !OWNER                  marks an entity that has rows to purge
 //
 // The record `[KEY,TEXT]` writes such a key, and `[KEY]` deletes it. Neither runs any of the agent's code.
@@ -24,6 +25,12 @@ export const isOwnedKey = (key: string): boolean => key.startsWith(ownedPrefix);
 export const headKeyOf = (owner: string): string => ownedPrefix + sortKeyOf(owner);
 
 export const purgeKeyOf = (owner: string): string => purgePrefix + sortKeyOf(owner);
+
+/** The key that lists the ids that are left in an array, after the key of its entity's head. */
+export const itemsKeyOf = (collection: string): string => `?${collection}`;
+
+/** Names the arrays that no entity of a store has any more. It belongs to no entity, and is stored as it is. */
+export const migratedKey = `${headKeyOf("")}?`;
 
 /** The entity that a key of the table belongs to, and whose shard it goes to. */
 export function ownerOf(key: string): string {

@@ -19,7 +19,23 @@ export interface RowsDefinition {
   readonly sortable?: readonly SortableEntry[];
   /** The text of a row that a list can search. */
   search?(row: never): SearchText;
+  /**
+   * The array in the state whose items become the rows of this collection, with the ids 1, 2, 3 and so on. `version` is
+   * the first version of the agent that has the collection in place of that field.
+   */
+  readonly from?: { readonly field: string; readonly version: number };
 }
+
+/**
+ * The `from` of a collection.
+ *
+ * @internal
+ */
+export type MigratedArray = NonNullable<RowsDefinition["from"]> & { readonly collection: string };
+
+/** @internal */
+export const migratedArraysOf = (rows: RowsDefinitions = {}): MigratedArray[] =>
+  Object.entries(rows).flatMap(([collection, { from }]) => from ? [{ ...from, collection }] : []);
 
 /** The fields that the index of each row has: the key of its entity, and its id. */
 export const ownRowFields: readonly string[] = ["key", "id"];

@@ -9,6 +9,7 @@ import { updateParts } from "../schema/updates/updates.ts";
 import { type OptionTable, validateOptions } from "../text/option_table.ts";
 import { pureParts } from "./pure_parts.ts";
 import { upgradeParts, validateUpgrade } from "./upgrade_steps.ts";
+import { validateFrom } from "./array_steps.ts";
 import { rowIndexOf, validateRowIndex } from "./row_index.ts";
 
 const rowsOptions: OptionTable<RowsDefinition> = {
@@ -17,6 +18,7 @@ const rowsOptions: OptionTable<RowsDefinition> = {
   index: true,
   sortable: true,
   search: true,
+  from: true,
 };
 
 /** Describes what is wrong with `rows`; undefined if nothing is. */
@@ -41,6 +43,7 @@ export function validateRows(
       return `rows.${name} needs the schema of a row, as in ${name}: { schema: z.object({ text: z.string() }) }`;
     }
     const problem = validateOptions(collection, rowsOptions) ?? validateRowIndex(collection) ??
+      validateFrom(definition, name) ??
       validateUpgrade(standInFor(definition, collection));
     if (problem !== undefined) return `rows.${name}: ${problem}`;
   }

@@ -6,6 +6,8 @@ import { isWorkflow } from "../contract/is_workflow.ts";
 import { withDerived } from "../contract/own_parts.ts";
 import type { Data } from "../data/data.ts";
 import { isObject } from "../data/record.ts";
+import { migratedArraysOf } from "../contract/rows.ts";
+import { stepWithArrays } from "./array_steps.ts";
 
 type Steps = Readonly<Record<string, (old: Data, from: number) => unknown>>;
 
@@ -43,16 +45,23 @@ export function upgradeParts(definition: AgentDefinition): Partial<AgentDefiniti
   if (!isAuthored(definition)) return {};
   const { upgrade, version } = definition;
   const steps = (typeof upgrade === "function" ? { 2: upgrade } : upgrade ?? {}) as Steps;
-  // An object lists its integer keys in ascending order.
-  const upgradeSteps = Object.keys(steps).map(Number).filter((to) => to <= version);
-  const take = (state: unknown, to: number): unknown => {
-    const next = steps[to]?.(state as Data, to - 1);
+  const arrays = migratedArraysOf(definition.rows);
+  const versions = [...Object.keys(steps).map(Number), ...arrays.map((each) => each.version)];
+  const upgradeSteps = [...new Set(versions)].filter((to) => to <= version).sort((a, b) => a - b);
+  const takeOwn = (state: unknown, to: number): unknown => {
+    const next = steps[to] === undefined ? state : steps[to](state as Data, to - 1);
     if (next !== undefined) return next;
     throw new TypeError(`the step to version ${to} returns nothing. Return the whole new state`);
   };
+  const take = arrays.length === 0
+    ? takeOwn
+    : (state: unknown, to: number) => stepWithArrays(arrays, to, state, (old) => takeOwn(old, to));
   return {
-    ...withDerived(definition, { upgradeSteps }),
-    ...upgrade &&
+    ...withDerived(definition, {
+      upgradeSteps,
+      ...arrays.length > 0 && { migratedArrays: arrays },
+    }),
+    ...(upgrade || arrays.length > 0) &&
       { upgrade: (old, from) => upgradeSteps.filter((to) => to > from).reduce(take, old) },
   };
 }

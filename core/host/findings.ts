@@ -25,6 +25,8 @@ export type AgentFindings = ReplicaFindings & SweepFindings & {
   readonly indexing?: readonly string[];
   /** Set while it stores the defaults that its entities show. */
   readonly storesDefaults?: true;
+  /** Set while some entity may have an array that is to become rows. */
+  readonly migratesArrays?: true;
   /** Set if a restore holds all its activities. */
   readonly holdsWork?: true;
   /** Why its store cannot be read or written. */
@@ -101,6 +103,7 @@ export const flatNames: { readonly [name in keyof AgentFindings]-?: string } = {
   upgraded: "upgraded",
   toUpgrade: "toUpgrade",
   storesDefaults: "ovid.storesDefaults",
+  migratesArrays: "ovid.migratesArrays",
   outdated: "outdated",
   unindexed: "unindexed",
   duplicate: "ovid.duplicate",

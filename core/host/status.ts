@@ -49,6 +49,7 @@ function findingsOfHost(step: EventStep): AgentFindings {
     ...data && step.instance.hasEntities && { entities: data.entities.size },
     ...sweep?.status,
     ...step.instance.agenda?.backfill.hasMore && { storesDefaults: true },
+    ...step.instance.agenda?.migration.isOpen && { migratesArrays: true },
     ...index?.isBuilding && definition.index && { indexed: index.count, indexing: index.waiting },
     // An executor has no ledger that could record a release. It reports for the agent that it runs.
     ...data && isHeldByRestore(step) && { holdsWork: true },

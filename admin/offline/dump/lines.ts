@@ -11,6 +11,9 @@ import { statesAt } from "./states.ts";
 import type { StoredStates } from "../../../agents/stored_states.ts";
 import { describeRow, type OwnedRow } from "../../../core/host/records/owned_rows.ts";
 import { storedRowOf } from "../../../core/schema/updates/row_schema.ts";
+import { arraysIn } from "../../../core/host/records/array_items.ts";
+import { filterFields } from "../../../core/schema/updates/state_schema.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
 
 export interface DumpOptions {
   /** Is told of each entity or shard that the dump lacks. */
@@ -81,7 +84,12 @@ function lineOf(
     if (state === undefined) throw new Error("its store lists it, but has no state for it");
     const misfit = definition.derived?.updates?.findMisfit(state);
     if (misfit !== undefined) onMisfit(`${what} does not fit its schema: ${misfit}`);
-    return `{"key":${quoted},"state":${states.jsonOf?.(key, state) ?? encodeState(state)}}`;
+    // The items of an array that becomes rows get the lines of rows.
+    const fields = arraysIn(definition, state).map(({ field }) => field);
+    const json = fields.length === 0
+      ? states.jsonOf?.(key, state) ?? encodeState(state)
+      : encodeState(filterFields(fieldsOf(state), (name) => !fields.includes(name)));
+    return `{"key":${quoted},"state":${json}}`;
   } catch (error) {
     onMissing(`Cannot read ${what}: ${messageOf(error)}`);
   }

@@ -85,6 +85,13 @@ export class EntityRows {
     return this.#head.collections.get(name)?.last ?? 0;
   }
 
+  /** Keeps `add` from giving out the ids up to this one. */
+  raiseLastId(name: string, id: number): void {
+    if (id <= this.lastId(name)) return;
+    (this.#head.collections.get(name) ?? this.#begin(name, 0)).last = id;
+    this.#isChanged = true;
+  }
+
   get(name: string, position: string): string | undefined {
     const collection = this.#head.collections.get(name);
     if (!collection?.count) return undefined;

@@ -1,33 +1,43 @@
 // Binds the rows of the handler's entity to its step: their changes are records of that step, so a throw takes them back.
 
-import { type OwnedChange, purgeKeyOf, purgeMark } from "../../contract/owned_keys.ts";
+import { purgeKeyOf, purgeMark } from "../../contract/owned_keys.ts";
 import { assert } from "../../error.ts";
 import { agendaOf, dataOf, type Step, type StepRows } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
 import { EntityRows } from "./entity_rows.ts";
-import { storedTableOf, temporaryTable } from "./owned_table.ts";
+import { type OwnedTable, storedTableOf, temporaryTable } from "./owned_table.ts";
+import { ArrayRows, type HandlerRows } from "./array_rows.ts";
+import { arraysIn } from "../records/array_items.ts";
+import { sourceOf } from "../../data/view_source.ts";
 
 /** The rows of the handler's entity. Work of a deleted entity gets empty ones, which are never stored. */
-export function rowsOfStep(step: Step): StepRows<EntityRows> {
+export function rowsOfStep(step: Step): StepRows<HandlerRows> {
   const { scope } = step;
   assert(scope?.key !== undefined, "only the handler of an entity has rows");
   if (scope.rows === undefined) {
-    const rows = scope.isDetached
-      ? new EntityRows(temporaryTable())
-      : storedRowsOf(step, scope.key);
+    const rows = scope.isDetached ? new EntityRows(temporaryTable()) : ownRowsOf(step, scope.key);
     scope.rows = { rows, isMarked: rows.hasDead };
   }
-  return scope.rows as StepRows<EntityRows>;
+  return scope.rows as StepRows<HandlerRows>;
+}
+
+function ownRowsOf(step: Step, key: string): HandlerRows {
+  const { definition } = step.instance;
+  const stored = storedRowsOf(step, key);
+  if (definition.derived?.migratedArrays === undefined) return stored;
+  const state = sourceOf(step.scope?.entity?.durable);
+  const arrays = arraysIn(definition, state);
+  if (arrays.length === 0) return stored;
+  const update = (fields: object) => step.correct(fields);
+  return new ArrayRows({ stored, table: tableOf(step, key), state, arrays, update });
 }
 
 export function storedRowsOf(step: Step, owner: string): EntityRows {
-  const data = dataOf(step);
-  const write = (change: OwnedChange) => step.appendOwned(change);
-  return new EntityRows(
-    storedTableOf(owner, data.rows, write),
-    baseOf(data).options.limits.rowSizes,
-  );
+  return new EntityRows(tableOf(step, owner), baseOf(dataOf(step)).options.limits.rowSizes);
 }
+
+const tableOf = (step: Step, owner: string): OwnedTable =>
+  storedTableOf(owner, dataOf(step).rows, (change) => step.appendOwned(change));
 
 /** Deletes all rows of the handler's entity. */
 export function deleteRows(step: Step): void {

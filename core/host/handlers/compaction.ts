@@ -35,6 +35,10 @@ export function compactAgent(state: object, context: RecordingContext, pass: Com
       }
     }
     if (pass.phase !== "truncate") return;
+    const { isOpen, stuck } = instance.agenda?.migration ?? {};
+    if (stuck) {
+      pass.keeps(`${self} keeps the arrays that cannot become rows, with their deleted items`);
+    } else if (isOpen) pass.waits(`${self} is storing arrays as rows`, data?.position);
     for (const each of instance.stores) awaitSweep(entryOfData(self), each, pass);
   } catch (error) {
     // A store error is ignored here, since the rewrite of the store will hit and report it too.

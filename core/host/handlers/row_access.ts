@@ -14,7 +14,8 @@ import { sortKeyOf, valueOfSortKey } from "../../data/sort_key.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError } from "../../store.ts";
 import { endOf, type Interval } from "../../store_index.ts";
-import { allPositions, type EntityRows } from "../collections/entity_rows.ts";
+import type { HandlerRows } from "../collections/array_rows.ts";
+import { allPositions } from "../collections/entity_rows.ts";
 import { rowsOfStep } from "../collections/step_rows.ts";
 import { dataOf, type Step } from "../step.ts";
 import { type EffectTracker, trackEffects } from "./effect_tracker.ts";
@@ -103,13 +104,13 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     return this.#read("count", (rows) => rows.count(this.#name));
   }
 
-  #textOf(rows: EntityRows, id: RowId, position: string): string | undefined {
+  #textOf(rows: HandlerRows, id: RowId, position: string): string | undefined {
     if (typeof id === "number" && Math.floor(id) > rows.lastId(this.#name)) return undefined;
     return rows.touched.textOf(this.#name, id) ?? rows.get(this.#name, position);
   }
 
   /** Counts a row as touched, also if there is none. */
-  #decode(rows: EntityRows, id: RowId, text: string | undefined): Fields | undefined {
+  #decode(rows: HandlerRows, id: RowId, text: string | undefined): Fields | undefined {
     rows.touched.add(this.#name, id, text);
     try {
       return text === undefined ? undefined : this.#codec.decode(text);
@@ -120,7 +121,7 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     }
   }
 
-  #store(rows: EntityRows, id: RowId, row: unknown): void {
+  #store(rows: HandlerRows, id: RowId, row: unknown): void {
     const step = this.#step;
     const { key = "", isDetached } = step.scope ?? {};
     if (key.length > rowLimits.idLength) {
@@ -141,13 +142,13 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     rows.touched.add(this.#name, id, text);
   }
 
-  #change<T>(act: string, change: (rows: EntityRows) => T): T {
+  #change<T>(act: string, change: (rows: HandlerRows) => T): T {
     this.#step.requireWritable(`${act} ${this.#name}`);
     return this.#read(act, change);
   }
 
   /** Names the act in the message of an error. A store's error must reach the host unchanged. */
-  #read<T>(act: string, read: (rows: EntityRows) => T): T {
+  #read<T>(act: string, read: (rows: HandlerRows) => T): T {
     this.#step.requireOpen();
     try {
       return read(rowsOfStep(this.#step).rows);

@@ -1,11 +1,13 @@
 // Reads the rows of all entities from a store in the order of their keys, for a dump, a check or an upgrade.
 
-import { headKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { headKeyOf, itemsKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
 import type { RowId } from "../../contract/rows.ts";
-import { valueOfSortKey } from "../../data/sort_key.ts";
+import { sortKeyOf, valueOfSortKey } from "../../data/sort_key.ts";
 import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { type Head, parseHead, parseOwnKey } from "./owned_head.ts";
 import { hasKey } from "./key_ranges.ts";
+import { ArrayItems, arraysIn } from "./array_items.ts";
 
 /** The table of the entities. */
 export interface OwnedSource {
@@ -62,6 +64,30 @@ export function* ownedRowsIn(source: OwnedSource, owner?: string): Generator<Own
     const row = finder.rowAt(textOfRowKey(rowKey));
     if (row !== undefined) yield row;
   }
+}
+
+/**
+ * The rows of one entity as its handlers see them: with the items that are left in its arrays.
+ *
+ * @param state Undefined if it cannot be loaded.
+ */
+export function rowsWithItems(
+  source: OwnedSource,
+  definition: AgentDefinition,
+  owner: string,
+  state: unknown,
+): Iterable<OwnedRow> {
+  const arrays = arraysIn(definition, state);
+  if (arrays.length === 0) return ownedRowsIn(source, owner);
+  const rows = [...ownedRowsIn(source, owner)];
+  for (const array of arrays) {
+    const { collection } = array;
+    const left = source.rowOf(headKeyOf(owner) + itemsKeyOf(collection));
+    const items = new ArrayItems(array, state, left);
+    for (const id of items.ids()) rows.push({ owner, collection, id, text: () => items.rowOf(id) });
+  }
+  return rows.map((row) => [`${row.collection} ${sortKeyOf(row.id)}`, row] as const)
+    .sort(([a], [b]) => a < b ? -1 : 1).map(([, row]) => row);
 }
 
 export const describeRow = ({ owner, collection, id }: OwnedRow): string =>

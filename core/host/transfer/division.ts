@@ -28,7 +28,7 @@ import {
   type Work,
 } from "../records/ledger.ts";
 import { isEntityRow, parseEntityRow } from "../records/row_records.ts";
-import { ownerOf } from "../../contract/owned_keys.ts";
+import { migratedKey, ownerOf } from "../../contract/owned_keys.ts";
 
 /**
  * Identifies one new `shard` when the number of shards changes `from` one count `into` another. For
@@ -50,7 +50,7 @@ const keysAtOnce = 10_000;
 
 /** Returns a test for whether a key belongs to the new shard. */
 export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
-  return (key) => into === 1 || shardOf(ownerOf(key), into) === shard;
+  return (key) => into === 1 || key === migratedKey || shardOf(ownerOf(key), into) === shard;
 }
 
 /** The old shards that can have keys of a new one. From 4 to 2, these are 0 and 2 for shard 0. */
@@ -120,8 +120,12 @@ export function dividedRecord(
   division: Division,
 ): string | undefined {
   const ifMine = (key: string, own = text) => keysOf(division)(key) ? own : undefined;
-  if (!isLedgerRecord(text)) return ifMine(firstStringOf(text));
-  if (isEntityRow(text)) return ifMine(parseEntityRow(text)[0]);
+  if (!isLedgerRecord(text) || isEntityRow(text)) {
+    const key = isEntityRow(text) ? parseEntityRow(text)[0] : firstStringOf(text);
+    if (key !== migratedKey) return ifMine(key);
+    // What is true of all entities of an old shard is true of a new one only if that has no other source.
+    return sourcesOf(division).length === 1 ? text : undefined;
+  }
   const record = parseLedgerRecord(text);
   switch (record[0]) {
     case "served":
@@ -164,6 +168,7 @@ export function joinShares(
   // The other shares are merged into the largest, which copies the fewest entries.
   const [entities = new Map(), ...others] = shares.map(entitiesIn).sort((a, b) => b.size - a.size);
   for (const other of others) other.forEach((entity, key) => entities.set(key, entity));
+  if (others.length > 0) entities.delete(migratedKey);
   const ledgers = shares.flatMap((share) => ledgerOf(share) ?? []);
   const ledger = ledgers.length === 0 ? undefined : joinLedgers(ledgers, division);
   return storedOf(keepShared(entities), ledger);

@@ -19,6 +19,7 @@ import { backfillTimer, defaultsTimer, storeDefaults } from "./backfill.ts";
 import { probeTimer } from "./probes.ts";
 import { rateTimer } from "./rate_limit.ts";
 import { purgeTimer } from "../collections/purge.ts";
+import { itemsTimer, migrationTimer } from "./array_migration.ts";
 
 /** The handlers of the timers that pending work sets. */
 export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknown> = new Map([
@@ -31,6 +32,8 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
   [sweepTimer, (step) => agendaOf(step).sweepOn(step)],
   [backfillTimer, (step) => agendaOf(step).backfill.advance(step)],
   [defaultsTimer, storeDefaults],
+  [migrationTimer, (step) => agendaOf(step).migration.advance(step)],
+  [itemsTimer, (step, key) => agendaOf(step).migration.storeItems(step, key)],
   [purgeTimer, (step) => agendaOf(step).purge.advance(step)],
   [probeTimer, sendProbe],
   [lossTimer, repeatLost],

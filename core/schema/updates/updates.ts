@@ -25,6 +25,7 @@ import type {
   Updater,
   Updates,
 } from "../../contract/definition.ts";
+import type { MigratedArray } from "../../contract/rows.ts";
 import { needsStep } from "../../contract/needs_step.ts";
 import { type Drafts, findEdit, type ValueEdit } from "../../data/edit.ts";
 import { isObject, ownValue } from "../../data/record.ts";
@@ -44,6 +45,7 @@ import { UnknownFieldError, UpdateError } from "./update_error.ts";
 import { decodeFields, encodeFields, hasEdits } from "./update_fields.ts";
 import { leftoverAdvice, omissionAdvice } from "./upgrade_errors.ts";
 import { withDerived } from "../../contract/own_parts.ts";
+import { changesBeside } from "./array_updates.ts";
 
 const updateField = "ovid.update";
 
@@ -81,6 +83,7 @@ export function updateParts(
     schema,
     { version, apply, upgrade },
     (from) => needsStep(definition, from),
+    definition.derived?.migratedArrays,
   );
   const anyRecord = plainSchema<unknown>((value) => {
     if (isUpdateRecord(value) || (record && quickCheck(record)(value))) return { value };
@@ -134,8 +137,16 @@ class StateUpdates implements Updates {
   /** Undefined if the author has no `apply`. */
   readonly #applyCheck: ApplyCheck | undefined;
   readonly #needsStep: (from: number) => boolean;
+  /** The arrays that become rows. A state may have them, though its schema lacks them. */
+  readonly #arrays: readonly MigratedArray[] | undefined;
 
-  constructor(schema: StateSchema, own: OwnParts, needsStep: (from: number) => boolean) {
+  constructor(
+    schema: StateSchema,
+    own: OwnParts,
+    needsStep: (from: number) => boolean,
+    arrays: readonly MigratedArray[] | undefined,
+  ) {
+    this.#arrays = arrays;
     this.#needsStep = needsStep;
     this.#schema = schema;
     this.#own = own;
@@ -190,7 +201,9 @@ class StateUpdates implements Updates {
 
   differencesOf(recorded: unknown): SchemaDifference[] {
     if (!isFields(recorded)) return [];
-    return this.#nested.differencesOf(filterFields(recorded, (name) => name !== originField), true);
+    const isCompared = (name: string) =>
+      name !== originField && !this.#arrays?.some(({ field }) => field === name);
+    return this.#nested.differencesOf(filterFields(recorded, isCompared), true);
   }
 
   #completeFields(state: Fields): void {
@@ -248,7 +261,14 @@ class StateUpdates implements Updates {
       fields[name] = state[name];
     }
     try {
-      const changes = this.#schema.changesOf(state, update, updater, guard, received);
+      const changes = this.#arrays === undefined
+        ? this.#schema.changesOf(state, update, updater, guard, received)
+        : changesBeside(
+          this.#arrays,
+          state,
+          update,
+          (rest) => this.#schema.changesOf(state, rest, updater, guard, received),
+        );
       let edits: Record<string, ValueEdit> | undefined;
       if (guard !== undefined) {
         for (const name in changes) {
@@ -323,7 +343,7 @@ class StateUpdates implements Updates {
    */
   #requireSchemaFields(state: Fields, origin: ConversionOrigin): void {
     const next = this.#converter.resultOf(state, origin);
-    const differences = this.#nested.differencesOf(next, true);
+    const differences = this.differencesOf(next);
     const leftover = differences.find(({ kind, isKept }) => kind === "unknown" && !isKept);
     if (leftover !== undefined) {
       throw new TypeError(
