@@ -4,11 +4,13 @@
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { RowId } from "../../core/contract/rows.ts";
 import type { AgentInstance } from "../../core/host/handlers/instance.ts";
-import { ownedRowsIn } from "../../core/host/records/owned_rows.ts";
+import { ownedRowsIn, rowsWithItems } from "../../core/host/records/owned_rows.ts";
 import type { AgentData } from "../../core/host/store/overlay.ts";
 import { outsideHandlers } from "../../core/in_handlers.ts";
 import { rowKeyOf } from "../../core/store.ts";
 import { sharingCopy } from "./sharing_copy.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 
 /** The rows of one entity: by collection, and in the order of their ids. */
 export type OwnTexts = ReadonlyMap<string, ReadonlyMap<RowId, string>>;
@@ -18,7 +20,10 @@ export type RowTexts = ReadonlyMap<string, OwnTexts>;
 
 export const noRowTexts: RowTexts = new Map();
 
-type Holder = Pick<AgentInstance, "data" | "diskRows">;
+type Holder = Pick<AgentInstance, "data" | "diskRows" | "definition">;
+
+const mayHaveRows = ({ definition }: Holder, data: AgentData): boolean =>
+  data.hasOwned || definition.derived?.migratedArrays !== undefined;
 
 /** The latest copy of each agent's rows, which holds until the agent's next record. */
 const copies = new WeakMap<AgentData, { readonly position: number; readonly texts: RowTexts }>();
@@ -26,7 +31,7 @@ const copies = new WeakMap<AgentData, { readonly position: number; readonly text
 /** All rows of an agent, also those that are not committed yet. Copies share their equal parts. */
 export function rowTextsOf(instance: Holder | undefined): RowTexts {
   const data = instance?.data;
-  if (!instance || !data?.hasOwned) return noRowTexts;
+  if (!instance || !data || !mayHaveRows(instance, data)) return noRowTexts;
   const known = copies.get(data);
   if (known?.position === data.position) return known.texts;
   const texts = sharingCopy(read(instance, data), known?.texts);
@@ -36,10 +41,15 @@ export function rowTextsOf(instance: Holder | undefined): RowTexts {
 
 /** As {@linkcode rowTextsOf}, for one entity; undefined if it has no rows. */
 export function ownTextsOf(instance: Holder | undefined, key: string): OwnTexts | undefined {
-  return instance?.data?.hasOwned ? read(instance, instance.data, key).get(key) : undefined;
+  if (!instance?.data || !mayHaveRows(instance, instance.data)) return undefined;
+  return read(instance, instance.data, key).get(key);
 }
 
-function read({ diskRows }: Holder, { rows }: AgentData, key?: string): RowTexts {
+function read(
+  { diskRows, definition }: Holder,
+  { rows, entities }: AgentData,
+  key?: string,
+): RowTexts {
   const source = {
     allKeys: (from: string, limit: number) => rows.keys("entity", from, limit),
     rowOf: (key: string) => rows.get("entity", rowKeyOf(key)),
@@ -48,7 +58,14 @@ function read({ diskRows }: Holder, { rows }: AgentData, key?: string): RowTexts
   const reads = diskRows?.reads ?? 0;
   // Outside handlers, a damaged store shows its true rows.
   outsideHandlers(() => {
-    for (const { owner, collection, id, text } of ownedRowsIn(source, key)) {
+    const withItems = (owner: string) =>
+      rowsWithItems(source, definition, owner, unlessThrown(() => entities.peek(owner)));
+    const owners = () =>
+      new Set(key === undefined ? [...entityKeysIn(entities), ...entities.unwrittenKeys] : [key]);
+    const found = definition.derived?.migratedArrays === undefined
+      ? ownedRowsIn(source, key)
+      : owners().values().flatMap(withItems);
+    for (const { owner, collection, id, text } of found) {
       texts.getOrInsertComputed(owner, () => new Map())
         .getOrInsertComputed(collection, () => new Map()).set(id, text());
     }

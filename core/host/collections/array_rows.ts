@@ -12,7 +12,11 @@ import type { OwnedTable } from "./owned_table.ts";
 import { arrayUpdate } from "../../schema/updates/array_updates.ts";
 
 /** What a handler uses of its entity's rows. */
-export type HandlerRows = Omit<EntityRows, "purge" | "positions" | "raiseLastId">;
+export type HandlerRows = Pick<
+  EntityRows,
+  | ("growth" | "hasDead" | "count" | "lastId" | "get" | "entries")
+  | ("put" | "delete" | "deleteRange" | "deleteAll" | "finish")
+>;
 
 export interface ArrayRowsOptions {
   readonly stored: EntityRows;
