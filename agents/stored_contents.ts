@@ -26,6 +26,7 @@ import { withParts } from "./replicated/definitions.ts";
 import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
 import { describeRow, type OwnedRow } from "../core/host/records/owned_rows.ts";
 import { storedRowOf } from "../core/schema/updates/row_schema.ts";
+import { reservedKeyIn } from "../core/host/store/entity_cache.ts";
 
 /** The code that would read the data. */
 export interface ReadingCode {
@@ -117,6 +118,11 @@ class StoredContents implements Contents {
   hasRecords(): boolean {
     const { image, storage } = this.#data;
     return roleOf(this.#entry.type) !== "replica" && hasRecordsToApply(image, storage.stores);
+  }
+
+  findReservedKey(): string | undefined {
+    const store = this.#load()?.store;
+    return store?.hasEntities ? reservedKeyIn(store.entities) : undefined;
   }
 
   holdersOf(field: string): Iterable<string> | undefined {

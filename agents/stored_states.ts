@@ -56,7 +56,7 @@ export interface StoredStates<Key = string | null> {
 
 export type CachedEntities = Pick<
   EntityCache,
-  "size" | "keys" | "allKeys" | "peek" | "isUnwritten" | "rowOf" | "code"
+  "size" | "keys" | "allKeys" | "peek" | "isUnwritten" | "rowOf" | "code" | "hasOwned"
 >;
 
 /** Calls `read` with entities. It may call it again with those of another replica. */
@@ -76,7 +76,9 @@ export function statesIn(reading: EntityReader): StoredStates<string> {
         rowOf: (key) => reading((entities) => entities.rowOf(key)),
       };
       const { definition } = reading(({ code }) => code);
-      if (definition.derived?.migratedArrays === undefined) return yield* ownedRowsIn(source);
+      if (definition.derived?.migratedArrays === undefined) {
+        return yield* reading(({ hasOwned }) => hasOwned) ? ownedRowsIn(source) : [];
+      }
       for (const key of entityKeysIn({ keys })) {
         // Whoever reads the states reports one that cannot be loaded.
         const state = unlessThrown(() => reading((entities) => entities.peek(key)));

@@ -227,7 +227,7 @@ function settleLosses(store: FileStore, marked: readonly LostRow[]): void {
   store.whileClosed(() => markInFile(store.path, lost, emptied));
   if (isSalvaged) return;
   const entities = keysIn(store, "entity").reduce(
-    (count, key) => count + Number(!isOwnedKey(key)),
+    (count, key) => count + Number(!(meta.hasOwned && isOwnedKey(key))),
     0,
   );
   if (entities < meta.entities) {

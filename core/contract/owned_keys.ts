@@ -7,12 +7,15 @@
 //   OWNER ?NAME             the ids that are left in an array that becomes NAME: see ../host/records/array_items.ts
 //   !OWNER                  marks an entity that has rows to purge
 //
-// The record `[KEY,TEXT]` writes such a key, and `[KEY]` deletes it. Neither runs any of the agent's code.
+// The record `[KEY,0,TEXT]` writes such a key, or deletes it with `null`. It runs none of the agent's code.
+//
+// An agent without rows may have an entity under any key, so the prefix alone proves nothing. A record tells by its length,
+// a whole state by the value, and a store by `hasOwned`. No store has both kinds of keys with the prefix.
 
 import { stringEnd } from "../data/json.ts";
 import { sortKeyOf, valueOfSortKey } from "../data/sort_key.ts";
 
-/** No key of an entity may begin with this. It is ASCII, since any other character would double the size of each string. */
+/** It is ASCII, since any other character would double the size of each string. */
 export const ownedPrefix = "\x7fr\x7f";
 
 export const purgePrefix = `${ownedPrefix}!`;
@@ -20,7 +23,21 @@ export const purgePrefix = `${ownedPrefix}!`;
 /** The text that is stored under a key with {@linkcode purgePrefix}. */
 export const purgeMark = "{}";
 
+/** Whether a key is an owned one, in a store that has any. */
 export const isOwnedKey = (key: string): boolean => key.startsWith(ownedPrefix);
+
+/** Whether an entry of a whole state (`Entities`) is an owned key with its text. */
+export const isOwnedEntry = (key: string, value: unknown): value is string =>
+  typeof value === "string" && isOwnedKey(key);
+
+/** Why an entity cannot have a key with the prefix. */
+export const reservedKey =
+  'a key cannot begin with U+007F, "r", U+007F, which Ovid keeps for its own keys in an agent with rows';
+
+/** What to do about such an entity. */
+export const reservedKeyAdvice = (key: string): string =>
+  `it has the entity ${JSON.stringify(key).replaceAll("\x7f", "\\u007f")}, but ${reservedKey}. ` +
+  "First let code without rows copy that entity to another key, and delete it";
 
 export const headKeyOf = (owner: string): string => ownedPrefix + sortKeyOf(owner);
 
@@ -39,17 +56,35 @@ export function ownerOf(key: string): string {
   return String(valueOfSortKey(key.slice(start, key.indexOf(" ") + 1)));
 }
 
+/** Whether an owned key goes to the shard that has the entities which `isMine` accepts. */
+export const goesWith = (key: string, isMine: (owner: string) => boolean): boolean =>
+  key === migratedKey || isMine(ownerOf(key));
+
 /** A key and its new text, which is null for a deletion. */
 export type OwnedChange = readonly [key: string, text: string | null];
 
 const recordStart = `["${ownedPrefix}`;
 
-export const isOwnedRecord = (record: string): boolean => record.startsWith(recordStart);
+const separator = ",0,";
+
+export const isOwnedRecord = (record: string): boolean =>
+  record.startsWith(recordStart) && record.startsWith(separator, stringEnd(record, 1) + 1);
 
 export const formatOwnedRecord = ([key, text]: OwnedChange): string =>
-  `[${JSON.stringify(key)}${text === null ? "" : `,${text}`}]`;
+  `[${JSON.stringify(key)}${separator}${text}]`;
 
 export function parseOwnedRecord(record: string): OwnedChange {
   const end = stringEnd(record, 1) + 1;
-  return [JSON.parse(record.slice(1, end)), record[end] === "," ? record.slice(end + 1, -1) : null];
+  const text = record.slice(end + separator.length, -1);
+  return [JSON.parse(record.slice(1, end)), text === "null" ? null : text];
+}
+
+/** The length of such a record as an array. That of an entity is shorter. */
+export const ownedRecordLength = 3;
+
+/** Applies a parsed record to a whole state. */
+export function applyOwnedTo(whole: Map<string, unknown>, record: readonly unknown[]): undefined {
+  const [key, , value] = record;
+  if (value === null) whole.delete(String(key));
+  else whole.set(String(key), JSON.stringify(value));
 }

@@ -8,7 +8,13 @@ import type { AgentDefinition } from "../contract/definition.ts";
 import { quickCheck, validateJson, withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import { withDerived } from "../contract/own_parts.ts";
-import { isOwnedKey } from "../contract/owned_keys.ts";
+import {
+  applyOwnedTo,
+  isOwnedEntry,
+  isOwnedKey,
+  ownedRecordLength,
+  reservedKey,
+} from "../contract/owned_keys.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
 export type EntityRecord = readonly [key: string, record?: unknown];
@@ -57,7 +63,7 @@ export function entityParts(
       const change = value as EntityRecord;
       const [key] = change;
       if (change.length === 1) return void entities.delete(key);
-      if (isOwnedKey(key)) return void entities.set(key, JSON.stringify(change[1]));
+      if (change.length >= ownedRecordLength) return applyOwnedTo(entities, change);
       let entity = entities.get(key);
       // The defaults of a schema are in the first record.
       if (entity === undefined) entities.set(key, entity = derived.updates ? {} : durable(attrs));
@@ -69,7 +75,7 @@ export function entityParts(
         return new Map(
           Array.from(
             entities,
-            ([key, each]) => [key, isOwnedKey(key) ? each : upgrade(each, fromVersion)],
+            ([key, each]) => [key, isOwnedEntry(key, each) ? each : upgrade(each, fromVersion)],
           ),
         );
       },
@@ -117,7 +123,8 @@ function entityRecordSchema(own: Schema<unknown>): Schema<unknown> {
     if (!Array.isArray(value) || typeof value[0] !== "string") {
       return { issues: [{ message: "it names no key, as if it was written without keyedBy" }] };
     }
-    if (value.length === 1 || isOwnedKey(value[0]) || quickCheck(own)(value[1])) return { value };
+    const isOwned = value.length === ownedRecordLength && isOwnedKey(value[0]);
+    if (value.length === 1 || isOwned || quickCheck(own)(value[1])) return { value };
     const verdict = validateJson(own, value[1]);
     return verdict.ok ? { value: [value[0], verdict.value] } : { issues: verdict.issues };
   }, { type: "array" });
@@ -135,12 +142,14 @@ export function isInexactKey(value: unknown): boolean {
 export const inexactKey = "a number that JSON cannot hold exactly is no key; send it as a string";
 
 /** Why a message cannot reach an entity; undefined if it has a key. */
-export function validateEntityKey(message: unknown, keyedBy: string): string | undefined {
+export function validateEntityKey(
+  message: unknown,
+  keyedBy: string,
+  hasRows = false,
+): string | undefined {
   const key = fieldsOf(message)[keyedBy];
   if (isInexactKey(key)) return `${keyedBy}: ${inexactKey}`;
-  if (typeof key === "string" && isOwnedKey(key)) {
-    return `${keyedBy}: a key cannot begin with U+007F, "r", U+007F, which Ovid keeps for its own keys`;
-  }
+  if (hasRows && typeof key === "string" && isOwnedKey(key)) return `${keyedBy}: ${reservedKey}`;
   if (entityKeyOf(key) !== undefined) return undefined;
   return `${keyedBy}: expected a string or a number, since the agent is keyed by this field`;
 }

@@ -1,6 +1,6 @@
 // Binds the rows of the handler's entity to its step: their changes are records of that step, so a throw takes them back.
 
-import { purgeKeyOf, purgeMark } from "../../contract/owned_keys.ts";
+import { purgeKeyOf, purgeMark, reservedKeyAdvice } from "../../contract/owned_keys.ts";
 import { assert } from "../../error.ts";
 import { agendaOf, dataOf, type Step, type StepRows } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
@@ -9,6 +9,7 @@ import { type OwnedTable, storedTableOf, temporaryTable } from "./owned_table.ts
 import { ArrayRows, type HandlerRows } from "./array_rows.ts";
 import { arraysIn } from "../records/array_items.ts";
 import { sourceOf } from "../../data/view_source.ts";
+import { reservedKeyIn } from "../store/entity_cache.ts";
 
 /** The rows of the handler's entity. Work of a deleted entity gets empty ones, which are never stored. */
 export function rowsOfStep(step: Step): StepRows<HandlerRows> {
@@ -23,6 +24,9 @@ export function rowsOfStep(step: Step): StepRows<HandlerRows> {
 
 function ownRowsOf(step: Step, key: string): HandlerRows {
   const { definition } = step.instance;
+  // No deploy can check the data of a sandbox, or an entity that earlier code creates meanwhile.
+  const reserved = dataOf(step).hasOwned ? undefined : reservedKeyIn(dataOf(step).entities);
+  if (reserved !== undefined) throw new Error(`Cannot use rows: ${reservedKeyAdvice(reserved)}`);
   const stored = storedRowsOf(step, key);
   if (definition.derived?.migratedArrays === undefined) return stored;
   const state = sourceOf(step.scope?.entity?.durable);

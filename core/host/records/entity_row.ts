@@ -17,7 +17,6 @@ import type { Entities, EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import { findNaN, nanError, readRecord, requireUpgradable } from "./stored_state.ts";
 import { isAttrsRecord, readAttrsRecord } from "./recorded_attrs.ts";
-import { isOwnedKey } from "../../contract/owned_keys.ts";
 
 /** The definition and the attrs with which an agent's entities are loaded and changed. */
 export interface EntityCode {
@@ -75,10 +74,6 @@ export function formatRow(row: EntityRow): string {
   assert(text.startsWith(versionStart) || row.lost === true, "a row begins with its version");
   return text;
 }
-
-/** The row for an entry of a whole state (`Entities`) that code of this version has written. */
-export const rowOfEntry = (key: string, state: unknown, version: number): string =>
-  isOwnedKey(key) ? String(state) : formatRow({ version, state });
 
 /**
  * Encodes an entity's row for a replica, with its digest. For a plain JSON state, one traversal

@@ -33,7 +33,6 @@ import {
   upgraded,
 } from "./stored_state.ts";
 import { completeWhole } from "../../schema/updates/updates.ts";
-import { isOwnedKey } from "../../contract/owned_keys.ts";
 
 /** How many records are applied between two yields. */
 const recordsAtOnce = 16;
@@ -58,7 +57,7 @@ export function applyStored(
   }
   if (isEntityRow(record)) {
     const [key, row] = parseEntityRow(record);
-    const state = isOwnedKey(key) ? row : loadEntity({ definition, attrs, given }, key, row);
+    const state = loadEntity({ definition, attrs, given }, key, row);
     (ownOf(stored) as Entities).set(key, state);
     return stored;
   }

@@ -11,7 +11,7 @@ import { quickCheck, validateJson } from "../../schema/quick_check.ts";
 import { describeIssues } from "../../schema/schema.ts";
 import { wayBack } from "../../schema/updates/upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
-import { isOwnedKey } from "../../contract/owned_keys.ts";
+import { isOwnedEntry } from "../../contract/owned_keys.ts";
 
 /** How many values `findNaN` checks between two yields. */
 const valuesAtOnce = 10_000;
@@ -88,7 +88,7 @@ function upgradedOwn(
   };
   // The same code has written all entities, so checking the first one is enough.
   const entries = entity !== undefined && current instanceof Map ? current.entries() : undefined;
-  const [, first] = entries?.find(([key]) => !isOwnedKey(key)) ?? [];
+  const [, first] = entries?.find(([key, value]) => !isOwnedEntry(key, value)) ?? [];
   const problem = validateAgainst(make?.(attrs), current) ??
     (first === undefined ? undefined : validateAgainst(entity?.durable(attrs), first));
   if (problem === undefined) return current;

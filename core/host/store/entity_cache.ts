@@ -51,6 +51,7 @@ export interface CacheOptions {
   /** How many entities the store has. */
   readonly size: number;
   readonly storedDefaults?: number | undefined;
+  readonly hasOwned?: boolean;
 }
 
 /** The most deferred records of an entity. Its first use applies them within one time limit. */
@@ -70,6 +71,8 @@ export class EntityCache {
   isOutdated = false;
   /** The digest of the defaults that all rows are known to have stored: see ../work/backfill.ts. */
   storedDefaults: number | undefined;
+  /** Whether the keys with the prefix of ../../contract/owned_keys.ts are owned ones, and no entities. */
+  hasOwned: boolean;
   /** The digest of the code's defaults; undefined if it has none. */
   #defaults: number | undefined;
   #size: number;
@@ -110,6 +113,7 @@ export class EntityCache {
     this.#options = options;
     this.#rows = options.rows;
     this.#size = options.size;
+    this.hasOwned = options.hasOwned ?? false;
     this.#defaults = defaultsDigestOf(code);
     this.storedDefaults = options.size === 0 ? this.#defaults : options.storedDefaults;
     this.#forgetOtherDefaults();
@@ -280,9 +284,16 @@ export class EntityCache {
   /** Up to `limit` row keys of existing entities, dirty ones included, in order from `from`. */
   keys(from: string, limit: number): string[] {
     const keys = this.allKeys(from, limit);
-    const owned = (keys.at(-1) ?? "") < ownedPrefix ? -1 : keys.findIndex(isOwnedKey);
+    if (!this.hasOwned || (keys.at(-1) ?? "") < ownedPrefix) return keys;
+    const owned = keys.findIndex(isOwnedKey);
     if (owned < 0) return keys;
     return keys.slice(0, owned).concat(this.allKeys(endOfOwned, limit - owned));
+  }
+
+  /** Call this before the first owned key is written. The deletion of an entity that had such a key must precede that. */
+  beginOwning(): void {
+    for (const entry of this.#unwritten) if (isOwnedKey(entry.key)) this.#encodeRow(entry);
+    this.hasOwned = true;
   }
 
   /** Like {@linkcode keys}, with the keys that entities own. A copy needs those too. */
@@ -757,4 +768,9 @@ function defaultsDigestOf({ definition }: EntityCode): number | undefined {
 export function* entityKeysIn(cache: Pick<EntityCache, "keys">): Generator<string, void> {
   const reader = { keys: (_: unknown, from: string, limit: number) => cache.keys(from, limit) };
   for (const rowKey of keysIn(reader, "entity")) yield textOfRowKey(rowKey);
+}
+
+/** The first entity whose key has the prefix of owned keys. */
+export function reservedKeyIn(cache: Pick<EntityCache, "keys">): string | undefined {
+  return cache.keys(ownedPrefix, 1).filter(isOwnedKey).map(textOfRowKey)[0];
 }

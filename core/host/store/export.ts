@@ -32,6 +32,7 @@ import { changesLedger } from "./ledger_code.ts";
 import { readMeta } from "./meta.ts";
 import { Rows } from "../rows/rows.ts";
 import { StoredLedger } from "../rows/stored_ledger.ts";
+import { formatOwnedRecord, isOwnedKey } from "../../contract/owned_keys.ts";
 
 /**
  * The tables that are copied row by row. The session table is bounded in size, so it is copied all
@@ -41,15 +42,25 @@ export const copiedTables = ["entity", "answer", "work"] as const;
 
 export type CopiedTable = typeof copiedTables[number];
 
+interface ExportedStore {
+  readonly ledger: StoredLedger;
+  readonly hasOwned: boolean;
+}
+
 /** The record that recreates a row; undefined for a missing row or an expired idempotency key. */
 export function recordOf(
-  ledger: StoredLedger,
+  { ledger, hasOwned }: ExportedStore,
   table: CopiedTable,
   rowKey: string,
   value: string | undefined,
 ): string | undefined {
   if (value === undefined) return undefined;
-  if (table === "entity") return formatEntityRow(textOfRowKey(rowKey), value);
+  if (table === "entity") {
+    const key = textOfRowKey(rowKey);
+    return hasOwned && isOwnedKey(key)
+      ? formatOwnedRecord([key, value])
+      : formatEntityRow(key, value);
+  }
   if (table === "work") {
     return formatLedgerRecord(["begun", textOfRowKey(rowKey), readJson(value) as Work]);
   }
@@ -62,10 +73,10 @@ export function recordOf(
 }
 
 /** Yields a record for each row, with the value that the row has when the scan reaches it. */
-export function* recordsOfRows(rows: StoreReader, ledger: StoredLedger): Generator<string, void> {
+export function* recordsOfRows(rows: StoreReader, store: ExportedStore): Generator<string, void> {
   for (const table of copiedTables) {
     for (const key of keysIn(rows, table)) {
-      const record = recordOf(ledger, table, key, rows.get(table, key));
+      const record = recordOf(store, table, key, rows.get(table, key));
       if (record !== undefined) yield record;
     }
   }
@@ -104,7 +115,8 @@ function fromCheckpoint(
     },
   });
   const records = meta.attrs === undefined ? [] : [meta.attrs];
-  for (const record of recordsOfRows(view, ledger)) records.push(record);
+  const hasOwned = meta.hasOwned ?? false;
+  for (const record of recordsOfRows(view, { ledger, hasOwned })) records.push(record);
   let skipped = meta.position - position;
   for (const record of recordsOf(image)) {
     if ((isLedger && !changesLedger(record)) || skipped-- <= 0) records.push(record);

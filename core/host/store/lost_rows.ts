@@ -122,8 +122,9 @@ export function* dropLost(
   const changes: RowChange[] = [];
   const owners = new Set<string>();
   for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
-  yield* dropOwned(store, changes, new Set(lost.filter(isOwned).map(([, key]) => key)));
-  for (const [table, key] of lost.filter((row) => !isOwned(row))) {
+  const owned = new Set(meta.hasOwned && lost.filter(isOwned));
+  yield* dropOwned(store, changes, new Set(Array.from(owned, ([, key]) => key)));
+  for (const [table, key] of lost.filter((row) => !owned.has(row))) {
     changes.push([table, key, null]);
     if (table !== "entity") continue;
     owners.add(textOfRowKey(key));

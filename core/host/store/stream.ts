@@ -15,6 +15,7 @@ import { isAttrsRecord } from "../records/recorded_attrs.ts";
 import { formatRowRecord, isEntityRow, parseEntityRow } from "../records/row_records.ts";
 import { type CopiedTable, copiedTables, recordOf } from "./export.ts";
 import type { KeyedData } from "./keyed_data.ts";
+import { goesWith, isOwnedKey } from "../../contract/owned_keys.ts";
 
 /** The resume point of a copy. The target stores it as JSON. */
 export interface Bookmark {
@@ -155,15 +156,18 @@ function keysFrom(
 }
 
 function recordsOfRow(
-  { entities, rows, ledger, group }: KeyedData,
+  data: KeyedData,
   table: CopiedTable,
   rowKey: string,
   { isMine }: ChunkOptions,
 ): string[] {
+  const { entities, rows, group, hasOwned } = data;
   const key = table === "entity" ? textOfRowKey(rowKey) : undefined;
-  if (key !== undefined && isMine?.(key) === false) return [];
+  if (key !== undefined && isMine !== undefined) {
+    if (!(hasOwned && isOwnedKey(key) ? goesWith(key, isMine) : isMine(key))) return [];
+  }
   const value = key === undefined ? rows.get(table, rowKey) : entities.rowOf(key);
-  const record = recordOf(ledger, table, rowKey, value);
+  const record = recordOf(data, table, rowKey, value);
   if (record === undefined) return [];
   const isUnsettled = key !== undefined && group?.isUnsettled(key);
   return isUnsettled ? [record, formatRowRecord("unsettled", key)] : [record];

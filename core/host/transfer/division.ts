@@ -28,7 +28,13 @@ import {
   type Work,
 } from "../records/ledger.ts";
 import { isEntityRow, parseEntityRow } from "../records/row_records.ts";
-import { migratedKey, ownerOf } from "../../contract/owned_keys.ts";
+import {
+  goesWith,
+  isOwnedEntry,
+  isOwnedRecord,
+  migratedKey,
+  ownerOf,
+} from "../../contract/owned_keys.ts";
 
 /**
  * Identifies one new `shard` when the number of shards changes `from` one count `into` another. For
@@ -50,7 +56,7 @@ const keysAtOnce = 10_000;
 
 /** Returns a test for whether a key belongs to the new shard. */
 export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
-  return (key) => into === 1 || key === migratedKey || shardOf(ownerOf(key), into) === shard;
+  return (key) => into === 1 || shardOf(key, into) === shard;
 }
 
 /** The old shards that can have keys of a new one. From 4 to 2, these are 0 and 2 for shard 0. */
@@ -73,7 +79,12 @@ export function* shareOf(
   isMine: IsMine,
 ): Generator<void, unknown> {
   if (keyedBy === undefined) return stored;
-  const entities = keepShared(yield* filtered(entitiesIn(stored), isMine));
+  const entities = keepShared(
+    yield* filtered(
+      entitiesIn(stored),
+      (key, value) => isOwnedEntry(key, value) ? goesWith(key, isMine) : isMine(key),
+    ),
+  );
   const ledger = ledgerOf(stored);
   if (ledger === undefined) return entities;
   const { recent, older, since } = ledger.answers.keys;
@@ -90,6 +101,7 @@ export function* shareOf(
 /** Whether a later record of an old shard must be applied to a share of it. */
 export function concerns({ keyedBy }: Keyed, text: string, isMine: IsMine): boolean {
   if (keyedBy === undefined) return true;
+  if (isOwnedRecord(text)) return goesWith(firstStringOf(text), isMine);
   if (!isLedgerRecord(text)) return isMine(firstStringOf(text));
   const record = parseLedgerRecord(text);
   switch (record[0]) {
@@ -120,12 +132,14 @@ export function dividedRecord(
   division: Division,
 ): string | undefined {
   const ifMine = (key: string, own = text) => keysOf(division)(key) ? own : undefined;
-  if (!isLedgerRecord(text) || isEntityRow(text)) {
-    const key = isEntityRow(text) ? parseEntityRow(text)[0] : firstStringOf(text);
-    if (key !== migratedKey) return ifMine(key);
+  if (isOwnedRecord(text)) {
+    const key = firstStringOf(text);
+    if (key !== migratedKey) return ifMine(ownerOf(key));
     // What is true of all entities of an old shard is true of a new one only if that has no other source.
     return sourcesOf(division).length === 1 ? text : undefined;
   }
+  if (!isLedgerRecord(text)) return ifMine(firstStringOf(text));
+  if (isEntityRow(text)) return ifMine(parseEntityRow(text)[0]);
   const record = parseLedgerRecord(text);
   switch (record[0]) {
     case "served":
@@ -168,7 +182,9 @@ export function joinShares(
   // The other shares are merged into the largest, which copies the fewest entries.
   const [entities = new Map(), ...others] = shares.map(entitiesIn).sort((a, b) => b.size - a.size);
   for (const other of others) other.forEach((entity, key) => entities.set(key, entity));
-  if (others.length > 0) entities.delete(migratedKey);
+  if (others.length > 0 && isOwnedEntry(migratedKey, entities.get(migratedKey))) {
+    entities.delete(migratedKey);
+  }
   const ledgers = shares.flatMap((share) => ledgerOf(share) ?? []);
   const ledger = ledgers.length === 0 ? undefined : joinLedgers(ledgers, division);
   return storedOf(keepShared(entities), ledger);

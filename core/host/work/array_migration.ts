@@ -3,7 +3,7 @@
 
 import { indexFieldsOf } from "../../contract/index_fields.ts";
 import { needsStep } from "../../contract/needs_step.ts";
-import { migratedKey } from "../../contract/owned_keys.ts";
+import { isOwnedKey, migratedKey, reservedKey } from "../../contract/owned_keys.ts";
 import type { MigratedArray } from "../../contract/rows.ts";
 import { checkSearch } from "../../contract/search_text.ts";
 import { pureCall, withinLimit } from "../../contract/time_limit.ts";
@@ -52,7 +52,8 @@ export class ArrayMigration {
   constructor(data: AgentData, arrays: readonly MigratedArray[] = []) {
     this.#data = data;
     this.#arrays = arrays;
-    const mark = arrays.length > 0 && unlessThrown(() => data.rows.get("entity", migratedKey));
+    const mark = arrays.length > 0 && data.hasOwned &&
+      unlessThrown(() => data.rows.get("entity", migratedKey));
     const open = arrays.filter((array) => !mark || !mark.includes(`"${nameOf(array)}"`));
     this.#open = new Set(open.map(({ collection }) => collection));
   }
@@ -190,6 +191,7 @@ export class ArrayMigration {
 /** @throws {Error} if the entity cannot be loaded, or has an array and can take no update. */
 function arraysToStore(step: Step, key: string): MigratedArray[] {
   const { definition } = step.instance;
+  if (isOwnedKey(key)) throw new TypeError(reservedKey);
   const state = dataOf(step).entities.peek(key);
   const arrays = arraysIn(definition, state);
   if (arrays.length === 0) return arrays;

@@ -8,7 +8,7 @@ import { filterFields } from "../updates/state_schema.ts";
 import { isUpdateRecord } from "../updates/updates.ts";
 import type { StoredState } from "./compare.ts";
 import { withDerived } from "../../contract/own_parts.ts";
-import { isOwnedKey } from "../../contract/owned_keys.ts";
+import { applyOwnedTo, isOwnedEntry, ownedRecordLength } from "../../contract/owned_keys.ts";
 
 /** The version that has written a state. It is a field, since readers encode and copy states. */
 const versionField = "ovid.writtenBy";
@@ -51,13 +51,13 @@ export function unconverted(agent: AgentDefinition): AgentDefinition {
       new Map(
         Array.from(
           entities as Entities,
-          ([key, state]) => [key, isOwnedKey(key) ? state : marked(state, version)],
+          ([key, state]) => [key, isOwnedEntry(key, state) ? state : marked(state, version)],
         ),
       ),
     apply(entities: Entities, record: EntityRecord): undefined {
       const [key, own] = record;
       if (record.length === 1) return void entities.delete(key);
-      if (isOwnedKey(key)) return void entities.set(key, JSON.stringify(own));
+      if (record.length >= ownedRecordLength) return applyOwnedTo(entities, record);
       const state = entities.get(key) ?? {};
       entities.set(key, state);
       apply(state as Fields, own);
