@@ -14,7 +14,7 @@ import { arrayUpdate } from "../../schema/updates/array_updates.ts";
 /** What a handler uses of its entity's rows. */
 export type HandlerRows = Pick<
   EntityRows,
-  | ("growth" | "hasDead" | "count" | "lastId" | "get" | "entries")
+  | ("touched" | "growth" | "hasDead" | "count" | "lastId" | "get" | "entries")
   | ("put" | "delete" | "deleteRange" | "deleteAll" | "finish")
 >;
 
@@ -43,6 +43,10 @@ export class ArrayRows implements HandlerRows {
       const text = table.get(itemsKeyOf(array.collection));
       this.#items.set(array.collection, new ArrayItems(array, state, text));
     }
+  }
+
+  get touched(): EntityRows["touched"] {
+    return this.#stored.touched;
   }
 
   get growth(): number {
@@ -153,6 +157,7 @@ export class ArrayRows implements HandlerRows {
     const { collection } = items.array;
     this.#items.delete(collection);
     this.#changed.delete(items);
+    this.touched.forgetTexts(collection);
     if (table.get(itemsKeyOf(collection)) !== undefined) table.set(itemsKeyOf(collection), null);
   }
 }

@@ -16,20 +16,22 @@ export function rowsOfStep(step: Step): StepRows<HandlerRows> {
   const { scope } = step;
   assert(scope?.key !== undefined, "only the handler of an entity has rows");
   if (scope.rows === undefined) {
-    const rows = scope.isDetached ? new EntityRows(temporaryTable()) : ownRowsOf(step, scope.key);
+    const rows = scope.isDetached
+      ? new EntityRows(temporaryTable())
+      : entityRowsOf(step, scope.key, sourceOf(scope.entity?.durable));
     scope.rows = { rows, isMarked: rows.hasDead };
   }
   return scope.rows as StepRows<HandlerRows>;
 }
 
-function ownRowsOf(step: Step, key: string): HandlerRows {
+/** The rows of an entity, with the items of the arrays in its state. */
+export function entityRowsOf(step: Step, key: string, state: unknown): HandlerRows {
   const { definition } = step.instance;
   // No deploy can check the data of a sandbox, or an entity that earlier code creates meanwhile.
   const reserved = dataOf(step).hasOwned ? undefined : reservedKeyIn(dataOf(step).entities);
   if (reserved !== undefined) throw new Error(`Cannot use rows: ${reservedKeyAdvice(reserved)}`);
   const stored = storedRowsOf(step, key);
   if (definition.derived?.migratedArrays === undefined) return stored;
-  const state = sourceOf(step.scope?.entity?.durable);
   const arrays = arraysIn(definition, state);
   if (arrays.length === 0) return stored;
   const update = (fields: object) => step.correct(fields);

@@ -29,7 +29,7 @@ export class ListedCollection {
   readonly #rows = new Map<string, EntityRows>();
   #hasHidden: boolean | undefined;
 
-  /** @throws {Refusal} if the agent has no such collection. */
+  /** @throws {Refusal} if the agent has no such collection, or wanted rows are still in arrays. */
   constructor(step: Step, name: string, { where = {}, asText }: Filter) {
     const codecs = step.instance.definition.derived?.rowCodecs ?? new Map<string, RowCodec>();
     const codec = codecs.get(name);
@@ -45,6 +45,8 @@ export class ListedCollection {
     this.codec = codec;
     this.owners = named &&
       [...named].sort().map(valueOfSortKey).filter((key) => typeof key === "string");
+    const incomplete = step.instance.agenda?.migration.whyIncomplete(step, name, this.owners);
+    if (incomplete !== undefined) throw new InspectionRefusal(incomplete, "indexing");
   }
 
   get hasIndex(): boolean {
