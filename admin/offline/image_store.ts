@@ -60,7 +60,7 @@ export async function readStore(
   using open = new DisposableStack();
   const view = viewOf(image, name, open);
   requireInStep(image, view, name);
-  const { entities, damage } = readMeta(view, name);
+  const { entities, damage, hasOwned } = readMeta(view, name);
   // A replica that has gone on without a damaged entity may have only right checksums. A copy marks such entities as lost.
   if (copy === undefined && damage !== undefined) throw new OvidError("store.corrupt", damage);
   const tell = sometimes(onProgress);
@@ -71,7 +71,9 @@ export async function readStore(
     for (const rows of batchesIn(view, table)) {
       copy?.apply(rows.map(([key, value]) => [table, key, value ?? lostValue]));
       for (const [key, value] of rows) length += key.length + (value?.length ?? 0);
-      if (table === "entity") count += rows.filter(([key]) => !isOwnedKey(key)).length;
+      if (table === "entity") {
+        count += rows.filter(([key]) => !(hasOwned && isOwnedKey(key))).length;
+      }
       tell(() => `${copy === undefined ? "checked" : "copied"} ${megabytes(length)} of ${name}`);
       await pause();
       signal?.throwIfAborted();
