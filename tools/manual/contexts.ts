@@ -107,6 +107,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "await": using("bank, order, paid, simulate"),
     "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),
   },
+  "docs/changes/arrays_to_rows.md": { "": inAgent() },
   "docs/changes/schemas_and_code.md": { "": inAgent() },
   "docs/reference/stored_data.md": { "": inAgent() },
 };
