@@ -110,7 +110,7 @@ export type RowsContext<Schemas extends RowSchemas> = [keyof Schemas] extends [n
   readonly rows: {
     readonly [Name in keyof Schemas]: RowCollection<
       Infer<Schemas[Name]>,
-      InferInput<Schemas[Name]>
+      DeepReadonly<InferInput<Schemas[Name]>>
     >;
   };
 };
