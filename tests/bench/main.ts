@@ -3,6 +3,7 @@
 import { UsageError } from "../../cli/shell/command.ts";
 import { runTool } from "../../tools/arguments.ts";
 import { benchmark as admin } from "./admin.ts";
+import { benchmark as chat } from "./chat.ts";
 import { benchmark as counter } from "./counter.ts";
 import { benchmark as entities } from "./entities.ts";
 import { benchmark as gateway } from "./gateway.ts";
@@ -23,6 +24,7 @@ const benchmarks = new Map<string, Benchmark>(
     orders,
     lists,
     entities,
+    chat,
     admin,
     workflows,
     work,

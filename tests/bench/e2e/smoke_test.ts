@@ -4,6 +4,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { ovidCommand, programCommand, projectPath, Workspace } from "../../e2e/shared/support.ts";
 import { findProgram } from "../../rigs/programs.ts";
 import { benchmark as admin } from "../admin.ts";
+import { benchmark as chat } from "../chat.ts";
 import { benchmark as entities } from "../entities.ts";
 import { benchmark as gateway } from "../gateway.ts";
 import { installSteps } from "../harness/needs.ts";
@@ -71,6 +72,16 @@ Deno.test("bench entities measures all its rows", { ignore }, async () => {
   const rows = entities.rows.map(({ name }) => name);
   assertMeasured(await bench("entities", "--ovid=new"), rows, ["ovid1"]);
 });
+
+Deno.test(
+  "bench chat measures all its rows, and says how to get its peer",
+  { ignore },
+  async () => {
+    const result = await bench("chat", "--ovid=new");
+    assertMeasured(result, chat.rows.map(({ name }) => name), ["ovid1"]);
+    assertMatch(result.stderr, /PostgreSQL is left out[^]*npm install .* pg@/);
+  },
+);
 
 Deno.test("bench work measures all its rows", { ignore }, async () => {
   const rows = work.rows.map(({ name }) => name);

@@ -25,6 +25,8 @@ export interface BenchContender<Subject = unknown> {
   readonly needs: Needs;
   /** The names of the contenders by whose figures the table divides this one's. */
   readonly peers?: readonly string[];
+  /** A peer that `start` runs too, if it is installed, so that the two can take short turns within each row. */
+  readonly companion?: { readonly name: string; readonly needs: Needs };
   /** Starts the servers, and resolves once the rows can begin. */
   start(site: TurnSite): Promise<Subject>;
 }
@@ -60,6 +62,8 @@ export interface Settings {
 /** What the driver is told about its turn. All paths are absolute. */
 export interface TurnPlan extends Settings {
   readonly contender: string;
+  /** Whether the contender has a companion that is installed. */
+  readonly hasCompanion: boolean;
   readonly rows: readonly string[];
   /** The executable of Ovid. */
   readonly ovid: string;

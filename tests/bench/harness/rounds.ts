@@ -93,7 +93,7 @@ async function writeDriver(
 }
 
 async function planTurn(
-  { contender, ovid }: BenchSide,
+  { contender, ovid, hasCompanion }: BenchSide,
   flags: BenchFlags,
   programs: string,
   rivals: TurnPlan["rivals"],
@@ -102,6 +102,7 @@ async function planTurn(
   return {
     ...flags.settings,
     contender: contender.name,
+    hasCompanion,
     rows: flags.rows.map(({ name }) => name),
     ovid,
     deno: Deno.execPath(),

@@ -64,6 +64,10 @@ export class Servers {
     return this.#running.has(name);
   }
 
+  pidOf(name: string): number {
+    return this.#running.get(name)?.child.pid ?? assert.fail(`the server ${name} is running`);
+  }
+
   /** Signals a server, if it is running. */
   signal(name: string, signal: "SIGSTOP" | "SIGCONT"): void {
     const pid = this.#running.get(name)?.child.pid;

@@ -13,6 +13,7 @@ export interface BenchSide {
   readonly name: string;
   readonly contender: BenchContender;
   readonly ovid: string;
+  readonly hasCompanion: boolean;
   /** The names of the sides by whose figures the table divides this one's. */
   readonly rivals: readonly string[];
 }
@@ -25,14 +26,30 @@ export interface BenchSide {
 export function chooseSides(benchmark: Benchmark, flags: BenchFlags): BenchSide[] {
   if (Deno.build.os !== "linux") throw new UsageError("The benchmarks need Linux");
   return (flags.only ?? benchmark.contenders).flatMap((contender) => {
-    const steps = missingSteps(benchmark, contender, flags).map((step) => `\n  ${step}`).join("");
-    if (steps === "") return sidesOf(contender, flags.builds);
+    const steps = formatSteps(missingSteps(benchmark, contender, flags));
+    if (steps === "") {
+      const hasCompanion = findsCompanion(contender, flags);
+      return sidesOf(contender, flags.builds).map((side) => ({ ...side, hasCompanion }));
+    }
     if (flags.only !== undefined || contender.needs.ovid) {
       throw new UsageError(`Cannot measure ${contender.name}. First:${steps}`);
     }
-    console.error(`${contender.name} is left out. To measure it:${steps}`);
+    reportLeftOut(contender.name, steps);
     return [];
   });
+}
+
+const formatSteps = (steps: string[]): string => steps.map((step) => `\n  ${step}`).join("");
+
+function reportLeftOut(name: string, steps: string): void {
+  console.error(`${name} is left out. To measure it:${steps}`);
+}
+
+function findsCompanion({ companion }: BenchContender, { settings }: BenchFlags): boolean {
+  if (companion === undefined) return false;
+  const steps = formatSteps(installSteps(companion.needs, settings.packages));
+  if (steps !== "") reportLeftOut(companion.name, steps);
+  return steps === "";
 }
 
 function missingSteps(
@@ -51,7 +68,10 @@ function missingSteps(
 }
 
 /** The first build is compared with the peers, and with the other builds. */
-function sidesOf(contender: BenchContender, [first = "", ...rest]: readonly string[]): BenchSide[] {
+function sidesOf(
+  contender: BenchContender,
+  [first = "", ...rest]: readonly string[],
+): Omit<BenchSide, "hasCompanion">[] {
   const { name, needs, peers = [] } = contender;
   const others = (needs.ovid ? rest : [])
     .map((path) => ({ name: `${name} of ${path}`, contender, ovid: resolve(path), rivals: [] }));

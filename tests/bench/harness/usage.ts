@@ -33,6 +33,11 @@ function processorUs(): number {
   return tickUs * sum([...ofEnded, ...descendantsOf(process.pid).flatMap(ticksOf)]);
 }
 
+/** The processor time so far of one server, with the processes below it. */
+export function processorUsOf(pid: number): number {
+  return tickUs * sum([pid, ...descendantsOf(pid)].flatMap(ticksOf));
+}
+
 export interface Cost {
   readonly elapsedMs: number;
   /** The processor time of the servers. */
@@ -46,17 +51,20 @@ export async function costOf(work: () => Promise<unknown>): Promise<Cost> {
 }
 
 /** The proportional set size: pages that processes share count once. */
-export function memoryMb(): number {
+export function memoryMbOf(...pids: number[]): number {
   const kibibytesOf = (pid: number) => /^Pss: +(\d+)/m.exec(read(pid, "smaps_rollup"))?.[1] ?? 0;
-  return sum(descendantsOf(process.pid).map(kibibytesOf).map(Number)) * 1024 / 1e6;
+  return sum(pids.map(kibibytesOf).map(Number)) * 1024 / 1e6;
 }
+
+/** The memory of all servers. */
+export const memoryMb = (): number => memoryMbOf(...descendantsOf(process.pid));
 
 const samplingMs = 100;
 
-/** The most that {@linkcode memoryMb} has been during some work, from a sample every 100 ms. */
-export async function peakMbOf(work: () => Promise<unknown>): Promise<number> {
+/** The most that a memory has been during some work, from a sample every 100 ms. */
+export async function peakMbOf(work: () => Promise<unknown>, readMb = memoryMb): Promise<number> {
   let peakMb = 0;
-  const sampler = setInterval(() => peakMb = Math.max(peakMb, memoryMb()), samplingMs);
+  const sampler = setInterval(() => peakMb = Math.max(peakMb, readMb()), samplingMs);
   await work().finally(() => clearInterval(sampler));
-  return Math.max(peakMb, memoryMb());
+  return Math.max(peakMb, readMb());
 }

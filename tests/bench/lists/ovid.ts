@@ -1,17 +1,13 @@
 // The orders and the tickets in Ovid. Each agent gets a box and a data folder of its own, and only
 // one box runs at a time.
 
-import assert from "node:assert";
-import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
 import type datedOrder from "../agents/dated_order.ts";
 import type ticket from "../agents/ticket.ts";
 import type { TurnSite } from "../harness/benchmark.ts";
-import { awaitIdle, BenchBoxes } from "../harness/boxes.ts";
 import { loadOvidClient } from "../harness/clients.ts";
 import { callForEach } from "../harness/load.ts";
+import { bytesOf, type LoneBox, settle, startLoneBox } from "../harness/lone_box.ts";
 import { whenReady } from "../harness/servers.ts";
-import { sum } from "../harness/usage.ts";
 import { pageSize as limit } from "../orders/orders.ts";
 import type { DatedOrder, OrderLists } from "./orders.ts";
 import type { ListsProduct } from "./product.ts";
@@ -95,39 +91,10 @@ async function storeTickets(site: TurnSite, tickets: readonly DeskTicket[]): Pro
   };
 }
 
-interface StartedBox {
-  /** The options of a client of the box's agent. */
-  readonly options: { agent: string; boxes: readonly string[]; deadlineMs: number };
-  /** The path of the box's data folder. */
-  readonly data: string;
-}
-
 /** Ends the box that has run so far, since its processor time would count too. */
-async function startBox(site: TurnSite, agent: string, type: string): Promise<StartedBox> {
+async function startBox(site: TurnSite, agent: string, type: string): Promise<LoneBox> {
   await site.servers.crash();
-  const [box] = site.takeAddresses(1);
-  assert(box !== undefined, "the box has an address");
-  const data = join(site.folder, agent);
-  new BenchBoxes(site, [box], { [agent]: { type, ...site.entry } })
-    .start(box, ["--new", `--data=${data}`]);
-  return { options: { agent, boxes: [box], deadlineMs: 120_000 }, data };
-}
-
-/** Waits until a box is idle, its folder no longer changes in size, and SQLite's logs are empty. */
-async function settle(data: string, writes: number): Promise<void> {
-  for (let isSettled = false; !isSettled;) {
-    const bytesBefore = bytesOf(data);
-    await awaitIdle(writes);
-    isSettled = bytesOf(data) === bytesBefore && bytesOf(data, "-wal") === 0;
-  }
-}
-
-/** The size of all files below a folder whose names end with `suffix`. */
-function bytesOf(folder: string, suffix = ""): number {
-  const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(suffix))
-    .map((name) => statSync(join(folder, name), { throwIfNoEntry: false }));
-  return sum(files.map((file) => file?.isFile() ? file.size : 0));
+  return startLoneBox(site, agent, type);
 }
 
 function byValue(counts: readonly { value: unknown; count: number }[]): CountsByValue {

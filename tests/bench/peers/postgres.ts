@@ -21,6 +21,8 @@ interface Pool {
 export interface Postgres {
   /** The URL of the primary. */
   readonly url: string;
+  /** The process with which the primary has started. */
+  readonly pid: number;
   /** Connections to the primary. */
   readonly pool: Pool;
   /** Does now what the servers would do by themselves within minutes of their first load. */
@@ -78,6 +80,7 @@ export async function startPostgres(site: TurnSite, copies: number): Promise<Pos
   await whenReady(() => requireStandbys(pool, standbys.length));
   return {
     url: urlOf(primary),
+    pid: servers.pidOf(primary),
     pool,
     async settle() {
       await pool.query("vacuum analyze");
