@@ -13,7 +13,7 @@ import {
   parseHead,
   usualSegmentSize,
 } from "../records/owned_head.ts";
-import { hasKey, partsOutside, successorOf, withRange } from "../records/key_ranges.ts";
+import { hasKey, partsOutside, successorOf, withRange } from "../records/intervals.ts";
 import type { OwnedTable } from "./owned_table.ts";
 import { endPosition, Segments } from "./segments.ts";
 import { TouchedRows } from "./touched_rows.ts";

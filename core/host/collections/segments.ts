@@ -4,7 +4,7 @@
 import { assert } from "../../error.ts";
 import type { Interval } from "../../store_index.ts";
 import type { CollectionHead, Segment } from "../records/owned_head.ts";
-import { successorOf } from "../records/key_ranges.ts";
+import { successorOf } from "../records/intervals.ts";
 import type { OwnedTable } from "./owned_table.ts";
 
 /** All positions are below this. */

@@ -3,7 +3,7 @@
 import { headKeyOf, purgeKeyOf, purgeMark } from "../../contract/owned_keys.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
 import { keysIn, rowKeyOf, type StoreReader, textOfRowKey } from "../../store.ts";
-import { hasKey, withRange } from "./key_ranges.ts";
+import { hasKey, withRange } from "./intervals.ts";
 import { formatHead, keysOf, parseHead, parseOwnKey, usualSegmentSize } from "./owned_head.ts";
 
 /**

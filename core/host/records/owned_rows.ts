@@ -6,7 +6,7 @@ import type { RowId } from "../../contract/rows.ts";
 import { sortKeyOf, valueOfSortKey } from "../../data/sort_key.ts";
 import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { type Head, parseHead, parseOwnKey } from "./owned_head.ts";
-import { hasKey } from "./key_ranges.ts";
+import { hasKey } from "./intervals.ts";
 import { ArrayItems, arraysIn } from "./array_items.ts";
 
 /** The table of the entities. */
