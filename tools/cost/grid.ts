@@ -114,6 +114,7 @@ export class MeasuredGrid implements AsyncDisposable {
       flows: connect("flows"),
       datedOrders: connect("datedOrders"),
       counters: connect("counters"),
+      channels: connect("channels"),
     };
   }
 

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { AgentClient } from "../../client/mod.ts";
+import type channel from "../../tests/bench/agents/channel.ts";
 import type counters from "../../tests/bench/agents/counters.ts";
 import type datedOrder from "../../tests/bench/agents/dated_order.ts";
 import type order from "../../tests/bench/agents/order.ts";
@@ -14,6 +15,8 @@ export interface MeasuredClients {
   readonly datedOrders: AgentClient<typeof datedOrder>;
   /** It has `apply`, and a large state. */
   readonly counters: AgentClient<typeof counters>;
+  /** It owns rows, and indexes them. */
+  readonly channels: AgentClient<typeof channel>;
 }
 
 /** The entries of the grid, each under the name of its client. */
@@ -23,6 +26,7 @@ export const measuredAgents: Record<keyof MeasuredClients, { type: string; activ
     flows: { type: "./workflow.ts", activities: "./steps.ts" },
     datedOrders: { type: "./dated_order.ts" },
     counters: { type: "./counters.ts" },
+    channels: { type: "./channel.ts" },
   };
 
 export interface MeasuredOperation {
@@ -45,21 +49,28 @@ const lines = [1, 2, 3, 4].map((units) => ({
   cents: 1000,
 }));
 
+const message = { author: "ann", text: "the release is planned for Monday", at: 1, mentions: [] };
+
 const orderOf = (serial: number): string => `order-${10_000 + serial % orderCount}`;
 const datedOrderOf = (serial: number): string => orderOf(serial % burstLength);
+const channelOf = (serial: number): string => `channel-${100 + serial % burstLength}`;
 const customerOf = (serial: number): string => `c${serial % 32}`;
 
-/** The operation whose bursts create all orders that the other operations use. */
+/** The operation whose bursts create all orders and channels that the other operations use. */
 export const creation: MeasuredOperation = {
   name: "create",
   bursts: orderCount / burstLength,
-  async call({ orders, datedOrders }, serial): Promise<void> {
+  async call({ orders, datedOrders, channels }, serial): Promise<void> {
     const fields = { customer: customerOf(serial), address: "a".repeat(60), lines };
     const { revision } = await orders.ask({ type: "create", order: orderOf(serial), ...fields });
     assertEquals(revision, 1);
     if (serial >= burstLength) return;
     const order = { ...fields, status: "placed", at: 1 };
     await datedOrders.ask({ type: "create", key: datedOrderOf(serial), order });
+    const channel = channelOf(serial);
+    const messages = Array.from({ length: pageLength }, (_, at) => ({ id: at + 1, row: message }));
+    await channels.ask({ type: "load", channel, messages });
+    await channels.ask({ type: "join", channel, users: [message.author] });
   },
 };
 
@@ -110,5 +121,21 @@ export const operations: readonly MeasuredOperation[] = [{
   async call({ counters }, serial): Promise<void> {
     const { total } = await counters.ask({ type: "increment", key: `k${serial % burstLength}` });
     assert(total > 0, "an increment counts");
+  },
+}, {
+  name: "page of rows",
+  bursts: 8,
+  async call({ channels }, serial): Promise<void> {
+    const options = { key: channelOf(serial), limit: pageLength };
+    const { rows } = await channels.list({ rows: "messages", ...options });
+    assertEquals(rows[pageLength - 1]?.row, message);
+  },
+}, {
+  name: "new row",
+  bursts: 16,
+  async call({ channels }, serial): Promise<void> {
+    const post = { channel: channelOf(serial), message, raisesCounters: false };
+    const { number } = await channels.ask({ type: "post", ...post });
+    assert(number > pageLength, "a post gets a new id");
   },
 }];
