@@ -2,13 +2,14 @@
 // in this process, which costs a fraction of a start of the executable.
 
 import { readdirSync } from "node:fs";
+import { equal } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { type LoadedGrid, loadGrid, restoreGrid, startBox } from "ovid/grid";
 import type { Box } from "../../box/box.ts";
 import { messageOf } from "../../core/error.ts";
 import { Workspace } from "../e2e/shared/support.ts";
 import { type Image, writeImage } from "./disk.ts";
-import type note from "./note.ts";
+import { type default as note, rowsOf } from "./note.ts";
 import { backupFolder, projectFiles, type Write, writeProject } from "./recorded_boxes.ts";
 
 /** The texts that each note may have. */
@@ -49,7 +50,7 @@ export class Judge implements Disposable {
     writeProject(this.#workspace, boxes);
   }
 
-  /** Returns what is lost, or undefined if each note has an allowed text. */
+  /** Returns what is lost, or undefined if each note has an allowed text, and the rows of that text. */
   async findLoss(image: Image, { allowed, isRestored }: Expectation): Promise<string | undefined> {
     const workspace = this.#workspace;
     const grid = await (this.#grid ??= loadGrid(workspace.file("grid.json")));
@@ -105,9 +106,12 @@ async function findWrongNotes(
   allowed: Allowed,
 ): Promise<string | undefined> {
   const found = await Promise.all(Array.from(allowed, async ([key, texts]) => {
-    const { text } = await client.ask({ type: "read", key });
-    return texts.includes(text) ? [] : key;
+    const { text, rows, count } = await client.ask({ type: "read", key });
+    const hasRows = equal(rows, rowsOf(key, text)) && count === rows.length;
+    return texts.includes(text) && hasRows ? [] : key;
   }));
   const wrong = found.flat();
-  if (wrong.length > 0) return `${wrong.length} notes have a wrong text, such as ${wrong[0]}`;
+  if (wrong.length > 0) {
+    return `${wrong.length} notes have a wrong text or wrong rows, such as ${wrong[0]}`;
+  }
 }

@@ -9,10 +9,15 @@ import { type Agent, agents, surplusOf } from "./model.ts";
 import type { World } from "./world.ts";
 
 /** An entity in a dump or in a list. Each agent has only some of these fields. */
-interface Row {
+interface Entity {
   readonly key: string | null;
-  readonly state: { marks: string[]; units: number; email: string; status: string };
+  readonly state: { marks: string[]; units: number; email: string; status: string; rows: OwnRow[] };
 }
+
+type OwnRow = { readonly id?: number | undefined; readonly row: object };
+
+/** The number of rows that service/users.ts gives each user. */
+const aliasCount = 120;
 
 const parseLines = <T>(text: string): T[] =>
   text.split("\n").filter(Boolean).map((line) => JSON.parse(line));
@@ -26,10 +31,14 @@ function assertSame(what: string, found: readonly string[], expected: readonly s
   assertNoFacts(`Unexpected in ${what}`, surplusOf(found, expected));
 }
 
-/** The facts of an entity, whose units must fit the version, and whose queue must have kept its order. */
-function factsOf(agent: Agent, { key, state }: Row, version: number): string[] {
+/** The facts of an entity. Its units must fit the version, its rows its state, and its queue must have kept its order. */
+function factsOf(agent: Agent, { key, state }: Entity, version: number): string[] {
   const entity = `${agent} ${key ?? "all"}`;
-  if (agent === "users") return [`${entity} ${state.email}`];
+  if (agent === "users") {
+    const aliases = Array(aliasCount).fill({ email: state.email });
+    assertEquals(state.rows.map(({ row }) => row), aliases, `the rows of ${entity}`);
+    return [`${entity} ${state.email}`];
+  }
   if (agent === "orders") {
     return [
       `${entity} started`,
@@ -37,6 +46,10 @@ function factsOf(agent: Agent, { key, state }: Row, version: number): string[] {
     ];
   }
   assertEquals(state.units, version * state.marks.length, `the units of ${entity}`);
+  if (agent === "accounts") {
+    const entries = state.marks.map((mark, at) => ({ id: at + 1, row: { mark, units: version } }));
+    assertEquals(state.rows, entries, `the rows of ${entity}`);
+  }
   const idsOf = (effect: string) => state.marks.flatMap((mark) => mark.split(effect)[1] ?? []);
   const mailed = idsOf("mailed:");
   assertEquals(mailed, idsOf("paid:").slice(0, mailed.length), `the mail of ${entity}`);
@@ -45,7 +58,7 @@ function factsOf(agent: Agent, { key, state }: Row, version: number): string[] {
 
 /** All pages of a list. */
 async function list(load: Load, agent: Agent, options: object) {
-  const rows: (Row & { key: string })[] = [];
+  const entities: (Entity & { key: string })[] = [];
   const failed: string[] = [];
   let after: string | undefined;
   do {
@@ -53,24 +66,24 @@ async function list(load: Load, agent: Agent, options: object) {
       load.client(agent).list({ ...options, partial: true, limit: 50, ...after && { after } })
     );
     for (const entity of page.entities) {
-      rows.push({ key: entity.key, state: Reflect.get(entity, "answer") });
+      entities.push({ key: entity.key, state: Reflect.get(entity, "answer") });
     }
     failed.push(...page.failed?.map(({ key }) => key) ?? []);
     after = page.next;
   } while (after !== undefined);
-  return { rows, failed };
+  return { entities, failed };
 }
 
-async function readRows(load: Load, agent: Agent): Promise<Row[]> {
+async function readEntities(load: Load, agent: Agent): Promise<Entity[]> {
   if (agent === "tally") {
     const state: unknown = await load.client(agent).ask({ type: "get" });
-    return [{ key: null, state: state as Row["state"] }];
+    return [{ key: null, state: state as Entity["state"] }];
   }
-  const { rows, failed } = await list(load, agent, {
+  const { entities, failed } = await list(load, agent, {
     ask: { type: agent === "orders" ? "status" : "get" },
   });
   assertNoFacts(`Failed in the list of ${agent}`, failed);
-  return rows;
+  return entities;
 }
 
 /** Only the effects of pending work may be late. Any other difference fails at the first read. */
@@ -79,8 +92,8 @@ async function checkData({ machines, load }: World): Promise<void> {
   while (true) {
     const found: string[] = [];
     for (const agent of agents) {
-      const rows = await readRows(load, agent);
-      found.push(...rows.flatMap((row) => factsOf(agent, row, machines.release.version)));
+      const entities = await readEntities(load, agent);
+      found.push(...entities.flatMap((entity) => factsOf(agent, entity, machines.release.version)));
     }
     assertNoFacts("Acknowledged, but lost", surplusOf(load.model.immediateFacts, found));
     assertNoFacts("Never requested, or done twice", surplusOf(found, load.model.facts));
@@ -99,7 +112,11 @@ async function checkIndexes({ machines, load }: World): Promise<void> {
   );
   sizes.sort((a, b) => b.size - a.size || (a.key < b.key ? -1 : 1));
   const ordered = await list(load, "accounts", { orderBy: { size: "desc" } });
-  assertEquals(ordered.rows.map(({ key }) => key), sizes.map(({ key }) => key), "accounts by size");
+  assertEquals(
+    ordered.entities.map(({ key }) => key),
+    sizes.map(({ key }) => key),
+    "accounts by size",
+  );
 
   const bands = Map.groupBy(sizes, ({ size }) => size % machines.release.bands);
   const counts = await whenServed(() => load.client("accounts").countBy("band"));
@@ -110,14 +127,38 @@ async function checkIndexes({ machines, load }: World): Promise<void> {
   );
 
   const open = await list(load, "orders", { where: { status: "running" } });
-  assertSame("the open orders", open.rows.map(({ key }) => key), [...load.model.openOrders.keys()]);
+  assertSame("the open orders", open.entities.map(({ key }) => key), [
+    ...load.model.openOrders.keys(),
+  ]);
   const labelled = await list(load, "users", { where: { label: "short" } });
-  assertSame("the users by label", labelled.rows.map(({ key }) => key), [
+  assertSame("the users by label", labelled.entities.map(({ key }) => key), [
     ...load.model.emails.keys(),
   ]);
   assertNoFacts(
     "Failed in a filtered list",
     [ordered, open, labelled].flatMap(({ failed }) => failed),
+  );
+}
+
+async function checkRowIndexes({ machines: { release }, load }: World): Promise<void> {
+  const countBy = async (agent: Agent, rows: string, field: string) =>
+    (await whenServed(() => load.client(agent).countBy(field, { rows })))
+      .map(({ value, count }) => `${count} of ${value}`);
+  const marks = load.model.facts.filter((fact) => fact.startsWith("accounts "))
+    .map((fact) => `${fact.split(" ")[2]}`);
+  const bands = Map.groupBy(marks, ({ length }) => length % release.bands);
+  assertSame(
+    "the entries by band",
+    await countBy("accounts", "entries", "band"),
+    Array.from(bands, ([band, { length }]) => `${length} of ${band}`),
+  );
+  assertSame("the entries by units", await countBy("accounts", "entries", "units"), [
+    `${marks.length} of ${release.version}`,
+  ]);
+  assertSame(
+    "the aliases by email",
+    await countBy("users", "aliases", "email"),
+    Array.from(load.model.emails.values(), (email) => `${aliasCount} of ${email}`),
   );
 }
 
@@ -140,6 +181,7 @@ export async function checkService(world: World): Promise<void> {
   await checkData(world);
   await checkRepetitions(world);
   await checkIndexes(world);
+  await checkRowIndexes(world);
 }
 
 /** Checks `ovid dump` with these flags. No work may be pending. */
@@ -148,10 +190,18 @@ export async function checkDump(
   agent: Agent,
   ...flags: string[]
 ): Promise<void> {
-  const rows = parseLines<Row>(await machines.ovid("dump", "grid.json", agent, ...flags));
+  const lines = parseLines<Entity & Partial<OwnRow>>(
+    await machines.ovid("dump", "grid.json", agent, ...flags),
+  );
+  const entities = Array.from(Map.groupBy(lines, ({ key }) => key), ([key, own]) => {
+    const [first, ...others] = own.filter(({ row }) => row === undefined);
+    assert(first !== undefined && others.length === 0, `the dump has ${agent} ${key} once`);
+    const rows = own.flatMap(({ id, row }) => row === undefined ? [] : { id, row });
+    return { key, state: { ...first.state, rows } };
+  });
   assertSame(
     `the dump of ${agent}`,
-    rows.flatMap((row) => factsOf(agent, row, machines.release.version)),
+    entities.flatMap((entity) => factsOf(agent, entity, machines.release.version)),
     load.model.facts.filter((fact) => fact.startsWith(`${agent} `)),
   );
 }
@@ -164,9 +214,9 @@ export async function checkFragileUsers({ machines, load }: World): Promise<void
   await load.call(putOf("rival", `free${load.calls.length}`));
 
   for (const options of [{}, { where: { team: "red" } }]) {
-    const { rows, failed } = await list(load, "users", options);
+    const { entities, failed } = await list(load, "users", options);
     const named = [...new Set(failed)];
-    const listed = rows.map(({ key }) => key);
+    const listed = entities.map(({ key }) => key);
     assertNoFacts("Sound, but named in failed", surplusOf(named, fragileUsers));
     assertSame(`the list ${JSON.stringify(options)}`, [...listed, ...surplusOf(named, listed)], [
       ...load.model.emails.keys(),

@@ -33,6 +33,10 @@ const canaries: Record<string, Operation & { readonly says: string }> = {
     run: ({ load }) => load.send(credit, "canary"),
     says: "done twice (1): accounts cold0 opened",
   },
+  "a lost row": {
+    run: ({ load }) => load.client("accounts").ask({ type: "loseRow", account: "cold0" }),
+    says: "the rows of accounts cold0",
+  },
   "a unique value that has become free": {
     async run(world) {
       await world.load.stop();

@@ -1,5 +1,5 @@
 // Each effect leaves a mark in its account, and adds the code's version to `units`. So a lost or repeated effect shows
-// in the marks, and a lost or repeated upgrade in the units. A payment uses each kind of pending work.
+// in the marks, and a lost or repeated upgrade in the units. Each mark is a row too. A payment uses each kind of pending work.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
@@ -10,14 +10,31 @@ declare const release: Release;
 const account = z.string();
 const mark = z.string();
 const book = z.object({ marks: z.array(mark).default([]), units: z.number().default(0) });
+const entry = z.object({ mark, units: z.number() });
 const durable = book.extend({ ballast: z.string().default("") });
 
-function marked(
-  { marks, units }: { marks: readonly string[]; units: number },
-  added: string,
-): z.infer<typeof book> {
-  return { marks: [...marks, added], units: units + release.version };
+interface Books {
+  readonly rows: { readonly entries: { add(row: z.infer<typeof entry>): number } };
+  update(fields: z.infer<typeof book>): void;
 }
+
+function addMark(
+  { marks, units }: { marks: readonly string[]; units: number },
+  ctx: Books,
+  mark: string,
+): void {
+  ctx.rows.entries.add({ mark, units: release.version });
+  ctx.update({ marks: [...marks, mark], units: units + release.version });
+}
+
+/** A step for each version, which converts the units of a state or a row. */
+const stepsFor = <T extends { units: number }>(schema: z.ZodType<T>) =>
+  Object.fromEntries(
+    Array.from({ length: release.version - 1 }, (_, at) => [at + 2, (old: unknown) => {
+      const value = schema.parse(old);
+      return { ...value, units: value.units / (at + 1) * (at + 2) };
+    }]),
+  );
 
 export default defineAgent({
   type: "account",
@@ -28,13 +45,14 @@ export default defineAgent({
     credit: z.object({ account, mark, ballast: z.string().optional() }),
     pay: z.object({ account, mark, to: account }),
     count: z.object({ mark }),
+    loseRow: z.object({ account }),
     done: z.object({ receipt: z.int() }),
     get: z.object({ account }),
-    book,
+    book: book.extend({ rows: z.array(z.object({ id: z.int(), row: entry })) }),
   },
-  requests: { credit: "done", pay: "done" },
+  requests: { credit: "done", pay: "done", loseRow: "done" },
   queries: { get: "book" },
-  fromClients: ["credit", "pay", "get"],
+  fromClients: ["credit", "pay", "loseRow", "get", "rows.entries"],
   asks: { credit: "done", count: "done" },
   routes: ["tally"],
   timers: ["count"],
@@ -49,38 +67,49 @@ export default defineAgent({
     },
   },
   durable,
-  upgrade: Object.fromEntries(
-    Array.from({ length: release.version - 1 }, (_, at) => [at + 2, (old) => {
-      const state = durable.parse(old);
-      return { ...state, units: state.units / (at + 1) * (at + 2) };
-    }]),
-  ),
+  upgrade: stepsFor(durable),
+  rows: {
+    entries: {
+      schema: entry,
+      upgrade: stepsFor(entry),
+      index: ({ mark, units }) => ({ units, band: mark.length % release.bands }),
+    },
+  },
   index: ({ marks }) => ({ size: marks.length, band: marks.length % release.bands }),
   sortable: ["size"],
   on: {
     credit({ durable }, { mark, ballast }, ctx) {
-      ctx.update({ ...marked(durable, mark), ...ballast && { ballast } });
+      addMark(durable, ctx, mark);
+      if (ballast) ctx.update({ ballast });
       ctx.answer({ type: "done", receipt: durable.marks.length });
     },
     pay({ durable }, { mark, to }, ctx) {
-      ctx.update(marked(durable, `paid:${mark}`));
+      addMark(durable, ctx, `paid:${mark}`);
       ctx.askTo(ctx.self, { type: "credit", account: to, mark: `got:${mark}` }, { durable: true });
       ctx.setAlarm("count", ctx.wallNow + 1000, mark);
       ctx.run("mail", mark);
       ctx.answer({ type: "done", receipt: durable.marks.length });
     },
-    get: ({ durable: { marks, units } }, _, ctx) => ctx.answer({ type: "book", marks, units }),
+    // Only a canary sends this.
+    loseRow: (_, __, { rows }) => ({ receipt: rows.entries.delete(1) }),
+    get({ durable: { marks, units } }, _, ctx) {
+      const rows = ctx.rows.entries.list({ limit: 1000 }).map(({ id, row }) => ({
+        id: Number(id),
+        row,
+      }));
+      ctx.answer({ type: "book", marks, units, rows });
+    },
   },
   onTimer: {
     count: (_, ctx, mark) =>
       void ctx.ask("tally", { type: "count", mark: `${mark}` }, { durable: true }),
   },
   onAnswer: {
-    credit: ({ durable }, _, ctx, { mark }) => ctx.update(marked(durable, `saw:${mark}`)),
-    count: ({ durable }, _, ctx, { mark }) => ctx.update(marked(durable, `counted:${mark}`)),
+    credit: ({ durable }, _, ctx, { mark }) => addMark(durable, ctx, `saw:${mark}`),
+    count: ({ durable }, _, ctx, { mark }) => addMark(durable, ctx, `counted:${mark}`),
   },
   onResult: {
     mail: ({ durable }, result, ctx) =>
-      ctx.update(marked(durable, result.ok ? `mailed:${result.value}` : result.error)),
+      addMark(durable, ctx, result.ok ? `mailed:${result.value}` : result.error),
   },
 });
