@@ -10,6 +10,7 @@ import { EntityCache } from "../../../core/host/store/entity_cache.ts";
 import { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { baseOf, Overlay } from "../../../core/host/store/overlay.ts";
 import type { Layout } from "./seeds.ts";
+import { ListedCollection } from "../../../core/host/inspect/listed_collection.ts";
 
 interface Canary {
   /** Where the bug shows. */
@@ -84,6 +85,13 @@ export const canaries: Record<string, Canary> = {
         Object.defineProperty(entities, "size", { get, configurable: true });
       },
     says: /the count of entities/,
+  },
+  "a list that shows rows which wait for their purge": {
+    layout: host,
+    type: ListedCollection,
+    method: "isHidden",
+    broken: () => () => false,
+    says: /a (page|count|sum) of rows/,
   },
   "a request that names the key of a row": {
     layout: host,

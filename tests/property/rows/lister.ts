@@ -11,8 +11,15 @@ import type { Placement } from "../lists/placements.ts";
 
 const stepsMax = 5000;
 
+const nothing = { items: [], count: 0, counts: [], sum: 0 };
+
 export class Lister {
-  constructor(readonly placement: Placement, readonly tell: (line: string) => void) {}
+  /** @param findsNothing Whether the model has no row for a question. */
+  constructor(
+    readonly placement: Placement,
+    readonly tell: (line: string) => void,
+    readonly findsNothing: (question: object) => boolean,
+  ) {}
 
   page(query: object) {
     return this.#complete(beginList({ type: "ovid.list", ...query }), advanceList).page;
@@ -35,6 +42,8 @@ export class Lister {
     for (let waitMs = 15;; waitMs *= 2) {
       const [answer] = this.placement.send([question]);
       if (answer.type === "ovid.result") return answer;
+      // In place of an empty result, Ovid points out that no id has the type of a bound.
+      if (/is compared with/.test(answer.why) && this.findsNothing(question)) return nothing;
       assert(answer.code === "indexing" && waitMs < 100_000, answer.why);
       this.placement.wait(waitMs);
     }

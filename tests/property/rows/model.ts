@@ -3,7 +3,7 @@
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { collections, type Operation } from "./owners.ts";
 
-export const compare = (a, b) =>
+const compare = (a, b) =>
   typeof a !== typeof b ? (typeof a === "number" ? -1 : 1) : a < b ? -1 : a > b ? 1 : 0;
 
 const isWithin = (id, { gt, gte, lt, lte }) =>
@@ -76,7 +76,7 @@ export class Owner {
 
 const letters = [...'ab !"#$~\\\0é😀'];
 
-function drawId(random: Random, { rows, last }: Collection) {
+export function drawId(random: Random, { rows, last }: Collection) {
   const text = () =>
     Array.from({ length: randomInteger(random, 0, 2) }, () => pick(random, letters));
   return pick(random, [

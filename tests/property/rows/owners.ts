@@ -17,8 +17,32 @@ function run(operations: Operation[], ctx) {
 /** How much the steps of all versions up to this one add to a row's `at`. Only even versions have a step. */
 export const shiftOf = (version: number): number => Math.floor(version / 2);
 
+/** What a deploy can change. */
+export interface Code {
+  readonly version: number;
+  /** Chooses between two sets of indexes. */
+  readonly isReindexed: boolean;
+}
+
+export const firstCode: Code = { version: 1, isReindexed: false };
+
+/** The options of a collection for lists. At first, "tags" has none. */
+export function listOptionsOf({ isReindexed }: Code, name: string) {
+  if (name === "tags" && !isReindexed) return {};
+  return {
+    index: isReindexed
+      ? ({ kind, at, labels }) => ({ kind, at, labels, band: Math.abs(at) % 3 })
+      : ({ kind, at, labels }) => ({ kind, at, labels, band: Math.abs(at) % 2 }),
+    sortable: isReindexed
+      ? ["kind", ["kind", "at"], ["key", "kind", "at"]]
+      : ["kind", ["key", "at"], ["key", "kind", "id"], ["band", "id"]],
+    search: ({ text }) => text,
+  };
+}
+
 /** From version 2 on, a row has one more field. */
-export function ownersOf(version = 1) {
+export function ownersOf(code: Code) {
+  const { version } = code;
   const schema = z.object({
     text: z.string(),
     kind: z.string().nullable(),
@@ -47,7 +71,9 @@ export function ownersOf(version = 1) {
     durable: z.object({ serial: z.int().default(0) }),
     index: ({ serial }) => ({ serial }),
     rows: Object.fromEntries(
-      collections.map((name) => [name, { schema, ...version > 1 && { upgrade } }]),
+      collections.map((
+        name,
+      ) => [name, { schema, ...version > 1 && { upgrade }, ...listOptionsOf(code, name) }]),
     ),
     on: {
       write({ durable: { serial } }, { operations, end }, ctx) {

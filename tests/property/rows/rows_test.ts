@@ -23,7 +23,12 @@ function search(first: number, runs: number): Set<string> {
 }
 
 const settings = Array.from({ length: seedsInRound }, (_, index) => index);
-const onHost = ["a deploy in a purge", "a restore in a purge", "a restore of an earlier version"];
+const onHost = [
+  "a list in a purge",
+  "a deploy in a purge",
+  "a restore in a purge",
+  "a restore of an earlier version",
+];
 
 for (const setting of settings) {
   const { layout, isSqlite } = settingOf(setting);

@@ -1,4 +1,4 @@
-// One run of the property test of rows. It compares what handlers read of their rows with a plain model, among steps that
+// One run of the property test of rows. It compares what handlers and lists read with a plain model, among steps that
 // throw, flushes, crashes, failovers, deploys, purges, restores, moves and changes of shards.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -13,8 +13,9 @@ import {
   SimulatedPlacement,
 } from "../lists/placements.ts";
 import { drawRead, drawRow, drawScript, Owner } from "./model.ts";
-import { collections, type Operation, ownersOf, shiftOf } from "./owners.ts";
+import { collections, firstCode, type Operation, ownersOf, shiftOf } from "./owners.ts";
 import { Lister } from "./lister.ts";
+import { findRows, Queries } from "./queries.ts";
 
 /** Keys of entities that sort before and after the owned keys. Some are prefixes of others. */
 const keys = ["a", "a ", "", "\\", "\x7f", "é"];
@@ -41,14 +42,14 @@ export class Trial {
   /** The latest backup of the present grid. */
   #backup: Backup | undefined;
   #rows = 0;
-  #version = 1;
+  #code = firstCode;
 
   /** @param tell Gets a line for each move. */
   constructor(random: Random, place: Place, tell = (_line: string) => {}) {
     this.#random = random;
-    this.#placement = place(ownersOf(), random);
+    this.#placement = place(ownersOf(firstCode), random);
     this.#tell = tell;
-    this.#lister = new Lister(this.#placement, tell);
+    this.#lister = new Lister(this.#placement, tell, (query) => this.#find(query).length === 0);
   }
 
   play(moves: number): void {
@@ -63,11 +64,13 @@ export class Trial {
 
   #move(): void {
     const chance = this.#random();
-    if (chance < 0.48) this.#write();
-    else if (chance < 0.54) this.#interrupt();
-    else if (chance < 0.66) this.#read();
-    else if (chance < 0.8) this.#note("a disturbance").disturb();
-    else if (chance < 0.9) this.#placement.wait(randomInteger(this.#random, 1, 5));
+    if (chance < 0.38) this.#write();
+    else if (chance < 0.43) this.#interrupt();
+    else if (chance < 0.5) this.#read();
+    else if (chance < 0.62) this.#list();
+    else if (chance < 0.72) this.#count();
+    else if (chance < 0.84) this.#note("a disturbance").disturb();
+    else if (chance < 0.91) this.#placement.wait(randomInteger(this.#random, 1, 5));
     else if (chance < 0.97) this.#backUpOrRestore();
     else this.#deploy();
   }
@@ -123,7 +126,7 @@ export class Trial {
 
   /**
    * Crashes all boxes during a write that changes only rows. It must count wholly or not at all,
-   * and it must count if a query has shown it.
+   * and it must count if a query, a list or a count has shown it.
    */
   #interrupt(): void {
     const [random, placement] = [this.#random, this.#placement];
@@ -133,16 +136,31 @@ export class Trial {
     const row = this.#drawRow();
     const operations = [...this.#drawScript(key), ["put", "log", "last", row]];
     const probe = { type: "read", key, operations: [["get", "log", "last"]] };
-    const hasRow = ({ results }) => results?.[0]?.text === row.text;
+    // The row has the highest number so far, so this search finds no other.
+    const search = `text ${this.#rows}`;
+    const watch = pick(random, [
+      probe,
+      probe,
+      { type: "ovid.list", rows: "log", where: { key, id: "last" } },
+      { type: "ovid.list", rows: "log", search },
+      { type: "ovid.count", rows: "log", where: { key }, search },
+      { type: "ovid.count", rows: "log", search },
+    ]);
+    const hasRow = (answer) => answer.count > 0 || JSON.stringify(answer).includes(row.text);
     // The agent is running once it has answered, and no planned restart is left.
     placement.wait(restartMsMax);
     this.#send([probe]);
-    this.#tell(`a crash during ${JSON.stringify({ key, operations })}`);
+    this.#tell(`a crash during ${JSON.stringify({ key, operations, watch })}`);
     let [isShown, isOver] = [false, false];
     const ask = (message, then) => world.operator.ask("items", message, then);
     const asked = [ask({ type: "write", key, operations, end: "return" }, () => isShown = true)];
-    const askAgain = () =>
-      asked.push(ask(probe, (answer) => hasRow(answer) ? isShown = true : isOver || askAgain()));
+    const askAgain = () => {
+      if (isOver) return;
+      asked.push(ask(watch, (answer) => {
+        if (hasRow(answer)) isShown = true;
+        else world.at(world.now + 0.1, askAgain);
+      }));
+    };
     askAgain();
     const crashAt = world.now + pick(random, [0.3, 1, 3, 100]) * random();
     world.at(crashAt, () => {});
@@ -164,34 +182,101 @@ export class Trial {
     assertEquals(answer.results, owner.run(operations), resultsOf("query", answer));
   }
 
+  #drawQueries(): Queries {
+    return new Queries(this.#random, this.#owners, this.#code);
+  }
+
+  #find(query) {
+    return findRows(this.#owners, this.#code, query).map(({ key, id, row }) => ({ key, id, row }));
+  }
+
+  /**
+   * Reads all pages of a list of rows. Each has only rows that it should find at that time, and
+   * together they have each row that has stayed the same, once and in order.
+   */
+  #list(query = this.#drawQueries().list(), afterFirstPage = () => {}): void {
+    const random = this.#random;
+    this.#note("a list");
+    const all = this.#find(query);
+    const limit = 1 + Math.floor((all.length + 1) * (0.1 + random() ** 2));
+    const offset = random() < 0.1 ? randomInteger(random, 0, all.length) : 0;
+    const found = [];
+    for (let after, pages = 0; pages === 0 || after !== undefined; pages++) {
+      assert(pages < 200, "a list of rows ends");
+      if (pages === 1) afterFirstPage();
+      if (pages > 0 && random() < 0.1) this.#placement.disturb();
+      if (pages > 0 && offset === 0 && random() < 0.15) this.#write();
+      if (pages > 0) this.reached.add("a list of several pages");
+      const page = this.#lister.page({ ...query, limit, ...pages === 0 ? { offset } : { after } });
+      const present = new Map(this.#find(query).map((item) => [item.row.text, item]));
+      const expected = page.items.map(({ row }) => present.get(row.text));
+      assertEquals([page.items, page.failed], [expected, undefined], "a page of rows");
+      after = page.next;
+      assert(after === undefined || page.items.length === limit, "only the last page is short");
+      found.push(...page.items);
+    }
+    const textsOf = (items) => new Set(items.map(({ row }) => row.text));
+    const stable = textsOf(all).intersection(textsOf(this.#find(query)));
+    const isStable = ({ row }) => stable.has(row.text);
+    assertEquals(found.filter(isStable), all.slice(offset).filter(isStable), "a list of rows");
+  }
+
+  #count(query = this.#drawQueries().count()): void {
+    this.#note("a count");
+    const { by, sum } = query;
+    const all = findRows(this.#owners, this.#code, query).map(({ fields }) => fields);
+    const found = this.#lister.count(query);
+    if (sum !== undefined) {
+      const numbers = all.map((fields) => fields[sum]).filter((each) => typeof each === "number");
+      return assertEquals(found.sum, Math.sumPrecise(numbers) + 0, "a sum of rows");
+    }
+    if (by === undefined) return assertEquals(found.count, all.length, "a count of rows");
+    const groups = Map.groupBy(all.flatMap((fields) => fields[by]), (value) => value);
+    const counts = new Map(Array.from(groups, ([value, { length }]) => [value, length]));
+    assertEquals(found.counts, counts, "a count of rows by a field");
+  }
+
   #deploy(): void {
-    this.#note("a deploy").deploy(ownersOf(++this.#version));
-    this.#owners = copyOf(this.#owners, shiftOf(this.#version) - shiftOf(this.#version - 1));
+    const { version, isReindexed } = this.#code;
+    const random = this.#random;
+    const code = this.#code = {
+      version: version + Number(random() < 0.7),
+      isReindexed: isReindexed !== random() < 0.4,
+    };
+    this.#note("a deploy").deploy(ownersOf(code));
+    this.#owners = copyOf(this.#owners, shiftOf(code.version) - shiftOf(version));
+    if (random() < 0.5) this.#list();
   }
 
   #backUpOrRestore(): void {
     if (this.#backup === undefined) {
       const restore = this.#note("a backup").backUp();
-      this.#backup = { restore, owners: copyOf(this.#owners), version: this.#version };
+      this.#backup = { restore, owners: copyOf(this.#owners), version: this.#code.version };
       return;
     }
     const { restore, owners, version } = this.#backup;
-    this.#note(version < this.#version ? "a restore of an earlier version" : "a restore");
+    this.#note(version < this.#code.version ? "a restore of an earlier version" : "a restore");
     restore();
     this.#backup = undefined;
-    this.#owners = copyOf(owners, shiftOf(this.#version) - shiftOf(version));
+    this.#owners = copyOf(owners, shiftOf(this.#code.version) - shiftOf(version));
     this.#checkAll();
   }
 
   #change(): void {
-    if (!this.#note("a change of the grid").change()) return;
-    this.#backup = undefined;
+    let isDue = true;
+    const change = () => {
+      if (isDue && this.#note("a change of the grid").change()) this.#backup = undefined;
+      isDue = false;
+    };
+    this.#list(undefined, change);
+    change();
     this.#checkAll();
   }
 
   /** Reads all rows. No list or count of entities may take a row for one. */
   #checkAll(): void {
     for (const key of keys) this.#read(key, readAll);
+    for (const rows of collections) this.#count({ rows });
     const existing = keys.filter((key) => this.#owners.get(key).exists).sort();
     const [{ items, why }] = this.#send([{ type: "ovid.entities" }]);
     assertEquals(items?.map(({ key }) => key).sort(), existing, why ?? "the list of entities");
