@@ -3,7 +3,7 @@
 
 import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import { assert, messageOf } from "../core/error.ts";
+import { assert, messageOf, unlessThrown } from "../core/error.ts";
 import { compareState, type FieldFinding } from "../core/schema/field_check/compare.ts";
 import { type FieldReport, FieldTally } from "../core/schema/field_check/tally.ts";
 import { storedStateOf, unconverted } from "../core/schema/field_check/unconverted.ts";
@@ -13,8 +13,10 @@ import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core
 import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";
+import type { OwnedRow } from "../core/host/records/owned_rows.ts";
 import { MapStore } from "../core/host/store/map_store.ts";
 import type { Stores } from "../core/store.ts";
+import { storedRowOf } from "../core/schema/updates/row_schema.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 
@@ -38,6 +40,8 @@ interface Counted {
   readonly isFormer: boolean;
   readonly rank: readonly number[];
   readonly tally: FieldTally;
+  /** By collection. */
+  readonly rows: ReadonlyMap<string, FieldTally>;
 }
 
 /** Counts the entities of one agent or replica. */
@@ -122,7 +126,21 @@ export class FieldCheck {
       }
       const isKeyed = agent.keyedBy !== undefined;
       const isFormer = role === "former";
-      this.#counted.set(place, { agent: agentOfGroup(group), isKeyed, isFormer, rank, tally });
+      // Code that cannot load the data is reported for that.
+      const states = agent.rows && unlessThrown(() => loadStates(entry, this.#definitions, data));
+      const rows = tallyRows(
+        agent,
+        states?.rows?.() ?? [],
+        (count) => tell?.(() => `compared ${count} rows of ${name}`),
+      );
+      this.#counted.set(place, {
+        agent: agentOfGroup(group),
+        isKeyed,
+        isFormer,
+        rank,
+        tally,
+        rows,
+      });
     };
     return { add, finish };
   }
@@ -142,14 +160,48 @@ export class FieldCheck {
 
   reports(): FieldReport[] {
     const filled = this.#counted.values().filter(({ tally }) => tally.entities > 0);
-    return Array.from(Map.groupBy(filled, ({ agent }) => agent), ([agent, all]) => {
+    return [...Map.groupBy(filled, ({ agent }) => agent)].flatMap(([agent, all]) => {
       const present = all.filter(({ isFormer }) => !isFormer);
-      const total = new FieldTally();
-      for (const { tally } of present.length > 0 ? present : all) total.merge(tally);
+      const counted = present.length > 0 ? present : all;
       const isKeyed = all.some((each) => each.isKeyed);
-      return { agent, isKeyed, entities: total.entities, changes: total.changes() };
+      const reportOf = (tallies: readonly FieldTally[]): FieldReport => {
+        const total = new FieldTally();
+        for (const tally of tallies) total.merge(tally);
+        return { agent, isKeyed, entities: total.entities, changes: total.changes() };
+      };
+      const collections = [...new Set(counted.flatMap(({ rows }) => [...rows.keys()]))].sort();
+      return [
+        reportOf(counted.map(({ tally }) => tally)),
+        ...collections.map((name) => (
+          { ...reportOf(counted.flatMap(({ rows }) => rows.get(name) ?? [])), rows: name }
+        )),
+      ];
     });
   }
+}
+
+/** The findings of each collection that the code has. */
+function tallyRows(
+  { derived }: AgentDefinition,
+  rows: Iterable<OwnedRow>,
+  onRow: (count: number) => void,
+): Map<string, FieldTally> {
+  const tallies = new Map<string, FieldTally>();
+  let count = 0;
+  for (const { owner, collection, id, text } of rows) {
+    onRow(++count);
+    const code = derived?.rowCodecs?.get(collection)?.code;
+    if (code === undefined) continue;
+    let findings: FieldFinding[];
+    try {
+      findings = compareState(code, storedRowOf(text()));
+    } catch (error) {
+      const detail = `cannot be loaded: ${messageOf(error)}`;
+      findings = [{ kind: "misfit", path: "(the whole row)", detail }];
+    }
+    tallies.getOrInsertComputed(collection, () => new FieldTally()).add(`${owner}/${id}`, findings);
+  }
+  return tallies;
 }
 
 /** @param applied The states after the author's `apply`, if there is one. Only those tell what fits. */

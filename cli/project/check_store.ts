@@ -40,6 +40,9 @@ import type { EntityCheck } from "./check_entities.ts";
 import type { StoredData, StoredStates } from "../../agents/stored_states.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { describeRow } from "../../core/host/records/owned_rows.ts";
+import { needsStep } from "../../core/contract/needs_step.ts";
+import { isEqual } from "../../core/data/equal.ts";
+import { versionOfRow } from "../../core/host/records/entity_row.ts";
 
 /**
  * The storage with which an agent can read its data in `journal`.
@@ -214,7 +217,15 @@ function tryOwnedRows(data: KeyedData, states: StoredStates, agent: string, tell
     tell(() => `tried ${count} rows of ${agent}`);
     try {
       const text = row.text();
-      codecs?.get(row.collection)?.decode(text);
+      const codec = codecs?.get(row.collection);
+      const decoded = codec?.decode(text);
+      const mayDiffer = codec && data.group && needsStep(codec.code, versionOfRow(text));
+      if (mayDiffer && !isEqual(decoded, codec.decode(text))) {
+        throw new Error(
+          "two calls of upgrade() gave different rows, so its replicas would differ. " +
+            "Use only the old row: no clock, random number or counter",
+        );
+      }
     } catch (error) {
       if (failures++ === 0) first = `${describeRow(row)}: ${messageOf(error)}`;
     }

@@ -13,12 +13,17 @@ const effects: Readonly<Record<FieldImpact["kind"], readonly [string, string]>> 
   leftover: ["would fail", "would fail"],
   reset: ["would fail", "would fail"],
   misfit: ["does not fit", "do not fit"],
+  rows: ["has items that become rows", "have items that become rows"],
 };
 
 export function describeFields(
-  { agent, isKeyed, entities, changes }: FieldReport,
+  { agent, isKeyed, rows, entities, changes }: FieldReport,
 ): string {
-  const [one, several] = isKeyed ? ["entity", "entities"] : ["state", "states"];
+  const [one, several] = rows !== undefined
+    ? ["row", "rows"]
+    : isKeyed
+    ? ["entity", "entities"]
+    : ["state", "states"];
   const counted = (count: number): string => plural(count, one, several);
   const effect = changes.length === 0 ? "; none gains a default or loses a value" : "";
   const lines = changes.flatMap((change) => {
@@ -28,7 +33,8 @@ export function describeFields(
     const line = `  ${path}: ${counted(count)} ${effects[kind][count === 1 ? 0 : 1]}${named}`;
     return verdict === "refused" ? [line, `    error: ${adviceFor(change)}`] : [line];
   });
-  return [`${agent}: ${counted(entities)} checked${effect}`, ...lines].map(printable).join("\n");
+  const title = rows === undefined ? agent : `${agent}, rows.${rows}`;
+  return [`${title}: ${counted(entities)} checked${effect}`, ...lines].map(printable).join("\n");
 }
 
 function adviceFor({ kind, detail }: FieldImpact): string {

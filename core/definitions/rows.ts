@@ -60,7 +60,7 @@ export function rowsParts(definition: AgentDefinition): Partial<AgentDefinition>
     const standIn = standInFor(definition, collection);
     Object.assign(standIn, upgradeParts(standIn));
     Object.assign(standIn, pureParts(standIn));
-    Object.assign(standIn, updateParts(standIn, collection.schema));
+    Object.assign(standIn, updateParts(standIn, collection.schema, "row"));
     const indexed = rowIndexOf(collection, standIn);
     if (indexed !== undefined) rowIndexes.set(name, indexed);
     return [name, new RowSchema(collection.schema, standIn)] as const;

@@ -22,8 +22,9 @@ export interface FieldFinding {
    * - `leftover`: the schema lacks the field, and the last step returns it.
    * - `reset`: the schema still has the field, and `upgrade` omits it.
    * - `misfit`: it is missing or wrongly typed.
+   * - `rows`: it has items that become rows.
    */
-  readonly kind: "default" | "unused" | "dropped" | "leftover" | "reset" | "misfit";
+  readonly kind: "default" | "unused" | "dropped" | "leftover" | "reset" | "misfit" | "rows";
   readonly path: string;
   readonly detail?: string | undefined;
 }
@@ -69,5 +70,11 @@ export function compareState(agent: AgentDefinition, stored: StoredState): Field
   });
   const dropped = (isConverted ? updates?.differencesOf(old) ?? [] : [])
     .filter(({ kind, path }) => kind === "unknown" && !distinct.has(`unknown ${path}`));
-  return [...found, ...dropped.map(({ path }) => ({ kind: "dropped", path } as const))];
+  const arrays = (agent.derived?.migratedArrays ?? []).map(({ field }) => field)
+    .filter((field) => Array.isArray(next[field]) && next[field].length > 0);
+  return [
+    ...found,
+    ...dropped.map(({ path }) => ({ kind: "dropped", path } as const)),
+    ...arrays.map((path) => ({ kind: "rows", path } as const)),
+  ];
 }

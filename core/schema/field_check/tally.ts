@@ -18,6 +18,8 @@ export interface FieldImpact {
 export interface FieldReport {
   readonly agent: string;
   readonly isKeyed: boolean;
+  /** Set if it is about the rows of a collection. Each then counts as an entity, with the key `KEY/ID`. */
+  readonly rows?: string;
   /** Without `keyedBy`, the state of each shard counts as one. */
   readonly entities: number;
   readonly changes: readonly FieldImpact[];

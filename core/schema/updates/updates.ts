@@ -72,13 +72,18 @@ export function fieldsOfUpdate(record: unknown): Fields {
   return decodeFields(record[0][updateField], {});
 }
 
-/** The parts that stand for a schema in `durable`. */
+/**
+ * The parts that stand for a schema in `durable`.
+ *
+ * @param subject What errors call the value.
+ */
 export function updateParts(
   definition: AgentDefinition,
   durable: Schema<unknown>,
+  subject: "durable" | "row" = "durable",
 ): Partial<AgentDefinition> {
   const { version, record, apply, upgrade } = definition;
-  const schema = new StateSchema(durable);
+  const schema = new StateSchema(durable, subject);
   const updates = new StateUpdates(
     schema,
     { version, apply, upgrade },
@@ -192,7 +197,7 @@ class StateUpdates implements Updates {
 
   findMisfit(state: unknown): string | undefined {
     const misfit = this.#verdictOn(state);
-    return misfit ? describeMisfit(misfit) : undefined;
+    return misfit ? describeMisfit(misfit, this.#schema.subject) : undefined;
   }
 
   requireLoadable(state: unknown): void {
@@ -332,7 +337,8 @@ class StateUpdates implements Updates {
       if (misfit === undefined) return state;
       throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
     } catch (error) {
-      const what = key === undefined ? "its state" : `entity ${JSON.stringify(key)}`;
+      const whole = this.#schema.subject === "durable" ? "its state" : "it";
+      const what = key === undefined ? whole : `entity ${JSON.stringify(key)}`;
       throw new Error(`Cannot upgrade ${what}: ${messageOf(error)}`, { cause: error });
     }
   }
@@ -342,12 +348,13 @@ class StateUpdates implements Updates {
    * a value, and that the schema still has.
    */
   #requireSchemaFields(state: Fields, origin: ConversionOrigin): void {
+    const { subject } = this.#schema;
     const next = this.#converter.resultOf(state, origin);
     const differences = this.differencesOf(next);
     const leftover = differences.find(({ kind, isKept }) => kind === "unknown" && !isKept);
     if (leftover !== undefined) {
       throw new TypeError(
-        `upgrade() returns durable.${leftover.path}, which the schema lacks. ${leftoverAdvice}`,
+        `upgrade() returns ${subject}.${leftover.path}, which the schema lacks. ${leftoverAdvice}`,
       );
     }
     const nested = differences
@@ -358,7 +365,7 @@ class StateUpdates implements Updates {
     const omitted = [...atTop.map((name) => [name]), ...Array.from(new Set(nested), parsePath)]
       .find((path) => isOmitted(path, upgraded));
     if (omitted === undefined) return;
-    throw new TypeError(`upgrade() omits durable.${formatPath(omitted)}. ${omissionAdvice}`);
+    throw new TypeError(`upgrade() omits ${subject}.${formatPath(omitted)}. ${omissionAdvice}`);
   }
 
   #originOf(state: Fields): ConversionOrigin | undefined {
