@@ -103,7 +103,9 @@ class StoredContents implements Contents {
   hasOlder(version: number, subject: string): boolean {
     const collection = collectionIn(subject);
     if (collection !== undefined) {
-      return this.#storedRows(collection).some(([, stored]) => stored.version < version);
+      // The rows of a sandbox cannot be read here, and its start does not try them.
+      return this.#isSandboxed ||
+        this.#storedRows(collection).some(([, stored]) => stored.version < version);
     }
     const loaded = this.#load();
     if (loaded === undefined) return lacksUpgrade(this.#attempt?.error);

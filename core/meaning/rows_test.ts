@@ -1,9 +1,11 @@
 // The rules of deploys for the rows that entities own.
 
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { Deployment } from "../../tests/deploys/deployment.ts";
 import { defineAgent } from "../definitions/define.ts";
+import { meaningOf } from "./meaning.ts";
+import { suspicionsOf } from "./misreading.ts";
 
 const text = z.string();
 
@@ -106,4 +108,27 @@ Deno.test("a collection with rows goes only by a rollback, which keeps them", ()
   assertEquals([notes.deploy(codeOf({ notes: collection })), notes.all], [undefined, [{ a: "1" }]]);
   notes.set(({ notes }) => notes.delete({}));
   assertEquals(notes.deploy(codeOf({ mails: collection })), undefined);
+});
+
+Deno.test("the errors of a row's conversion speak of the row", () => {
+  const stored = '{"version":1,"state":{"a":"1"}}';
+  const errors = [
+    [() => ({ a: 1 }), "Cannot upgrade it: row.a is a number"],
+    [(old) => ({ ...old, b: 1 }), "upgrade() returns row.b"],
+    [() => ({}), "upgrade() omits row.a"],
+  ];
+  for (const [step, words] of errors) {
+    const { derived } = codeOf(notesWith({ a: text.default("") }, { 2: step }), 2);
+    assertThrows(() => derived.rowCodecs.get("notes").decode(stored), Error, words);
+  }
+});
+
+Deno.test("where rows cannot be read, as in a sandbox, a default changes only by a step", () => {
+  const withUnit = (unit, ...more) => notesWith({ unit: text.default(unit) }, ...more);
+  const stored = [meaningOf(codeOf(withUnit("EUR")))];
+  const refusalOf = (code) =>
+    suspicionsOf(stored, meaningOf(code)).map((each) => each({ valuesOf() {} })).find(Boolean);
+  const refusal = refusalOf(codeOf(withUnit("USD")));
+  assertMatch(refusal, /default of "unit", and a row may not have stored the earlier one/);
+  assertEquals(refusalOf(codeOf(withUnit("USD", stepsIn(refusal)), 2)), undefined);
 });

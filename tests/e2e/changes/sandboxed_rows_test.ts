@@ -17,7 +17,7 @@ export default defineAgent({
   on: { add: (_, __, { rows }) => (rows.notes.add({}), { rows: rows.notes.list() }) },
 });`;
 
-Deno.test("a sandboxed agent with rows has format 9, and a field of a row goes by a step", async () => {
+Deno.test("a sandboxed agent with rows has format 9, and a field of a row goes by a step that stays", async () => {
   await using grid = new RealBoxes({ boxes: 1 });
   const [box] = grid.addresses;
   grid.writeFile("grid.json", { agents: { notes: { type: "./notes.ts", box, sandbox: true } } });
@@ -45,4 +45,9 @@ Deno.test("a sandboxed agent with rows has format 9, and a field of a row goes b
     await addAndStop(),
     '[{"id":1,"row":{"body":"old"}},{"id":2,"row":{"body":"new"}}]',
   );
+
+  grid.writeFile("notes.ts", notesOf(2, renamed));
+  const early = grid.run("box", "grid.json", box);
+  await early.end();
+  assertStringIncludes(early.stderr, "still need the step to version 2");
 });
