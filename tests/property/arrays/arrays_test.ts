@@ -1,5 +1,6 @@
 // While arrays become rows, handlers read what a plain model has: among steps that throw, flushes, crashes, failovers,
-// further deploys, moves and changes of shards. In the end no state has its array.
+// further deploys, moves and changes of shards. A count of rows is right, or fails with `indexing`.
+// In the end no state has its array.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ArrayRows } from "../../../core/host/collections/array_rows.ts";
@@ -17,6 +18,7 @@ import { testSeed } from "../../rigs/seed.ts";
 import { slow } from "../../rigs/slow.ts";
 import { inGrids, onHost, type Place, type Placement } from "../lists/placements.ts";
 import { arrayChannel, marked, rowChannel, type Writer } from "./channels.ts";
+import { ArrayMigration } from "../../../core/host/work/array_migration.ts";
 
 const keys = ["", "a", "b", "\\", "é"];
 
@@ -98,6 +100,7 @@ class Trial {
     for (let move = 1; move <= moves; move++) {
       const chance = this.#random();
       if (chance < 0.45) this.#write();
+      else if (chance < 0.55) this.#count(this.#random() < 0.5 ? this.#key() : undefined);
       else if (chance < 0.7) this.#read(this.#key(), [0, 1].map(() => this.#reading()));
       else if (chance < 0.8) placement.disturb();
       else if (chance < 0.97) placement.wait(pick(this.#random, [1, 20, 200]));
@@ -105,11 +108,13 @@ class Trial {
       if (move % Math.ceil(moves / 4) === 0) placement.change();
     }
     const hasArray = (key) => this.#read(key, []).includes("messages");
-    for (let round = 0; keys.some(hasArray); round++) {
+    for (let round = 0; keys.some(hasArray) || !this.#count(); round++) {
       assert(round < 30, "the migration ends");
       placement.wait(1000);
       placement.flush?.();
     }
+    placement.deploy(rowChannel(this.#writer, this.#version, this.#steps));
+    assert(this.#count(), "after a restart no list waits");
     for (const [key, { last }] of this.#models) {
       for (let gt = -1; gt <= last; gt += 900) this.#read(key, [["list", { gt, limit: 1000 }]]);
       this.#write(key, [["count"], ["add", this.#row()]]);
@@ -181,6 +186,25 @@ class Trial {
     return answer.fields;
   }
 
+  /** Counts the rows of one entity, or of all, as a client does. Returns false if that must wait. */
+  #count(key?: string): boolean {
+    const question = {
+      type: "ovid.count",
+      rows: "messages",
+      where: key === undefined ? {} : { key },
+    };
+    let [total, resume] = [0, undefined];
+    do {
+      const [answer] = this.#placement.send([{ ...question, ...resume && { resume } }]);
+      if (answer.code === "indexing") return false;
+      assertEquals(answer.why, undefined);
+      [total, resume] = [total + answer.count, answer.resume];
+    } while (resume !== undefined);
+    const models = key === undefined ? [...this.#models.values()] : [this.#models.get(key)];
+    assertEquals(total, models.reduce((sum, each) => sum + each.count(), 0));
+    return true;
+  }
+
   #compare(key: string, operations, { results, why }): void {
     const model = this.#models.get(key);
     const wanted = operations.map(([method, ...given]) => model[method](...given) ?? null);
@@ -222,6 +246,7 @@ for (const [name, place] of Object.entries(inSimulator)) {
 const canaries = {
   "forgets which items are left": [ArrayRows, "finish"],
   "gives out the id of a deleted item": [EntityRows, "raiseLastId"],
+  "lets lists miss items": [ArrayMigration, "whyIncomplete"],
 };
 
 for (const [flaw, [{ prototype }, method]] of Object.entries(canaries)) {
