@@ -6,7 +6,7 @@ import { assert, messageOf, OvidError } from "../core/error.ts";
 import type { AgentEntry } from "../core/grid/grid.ts";
 import { roleOf } from "../core/grid/parts.ts";
 import type { Suspicion } from "../core/meaning/misreading.ts";
-import { ownerOf } from "../core/meaning/owner_of.ts";
+import { storedAgentOf } from "../core/meaning/stored_agent_of.ts";
 import type { DurableImage } from "../core/messages/envelope.ts";
 import { isStoreError, type StoreView } from "../core/store.ts";
 import { readOnlyStorage } from "./field_check.ts";
@@ -38,7 +38,7 @@ export function requireLoadable(
   image: DurableImage,
 ): void {
   const own = definitions.get(entry.type);
-  const agent = ownerOf(entry, definitions);
+  const agent = storedAgentOf(entry, definitions);
   if (own === undefined || agent === undefined || agent.derived?.meaning !== undefined) return;
   try {
     reading(image, (data) => openStates(loadOffline(entry, own, data), agent));

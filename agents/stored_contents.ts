@@ -12,7 +12,7 @@ import { type Work, workIn } from "../core/host/records/ledger.ts";
 import { hasRecordsToApply } from "../core/host/store/open.ts";
 import { bodyOf, nameOf } from "../core/host/work/stored_work.ts";
 import type { Compared, Contents, Suspicion } from "../core/meaning/misreading.ts";
-import { ownerOf } from "../core/meaning/owner_of.ts";
+import { storedAgentOf } from "../core/meaning/stored_agent_of.ts";
 import { collectionIn, stateSubject, storedTypesOf } from "../core/meaning/stored_types.ts";
 import { convertedState, type StoredState } from "../core/schema/field_check/compare.ts";
 import { storedStateOf, unconverted } from "../core/schema/field_check/unconverted.ts";
@@ -63,7 +63,7 @@ class StoredContents implements Contents {
   #attempt: { readonly loaded?: Loaded; readonly error?: unknown } | undefined;
 
   constructor(entry: AgentEntry, reader: ReadingCode, data: StoredData) {
-    const agent = ownerOf(entry, reader.definitions);
+    const agent = storedAgentOf(entry, reader.definitions);
     assert(agent !== undefined, "an agent and its parts have definitions");
     this.#entry = entry;
     this.#reader = reader;

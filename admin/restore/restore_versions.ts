@@ -5,7 +5,7 @@ import { type AgentEntry, byPresentNames } from "../../core/grid/grid.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
 import { type Meaning, meaningOf } from "../../core/meaning/meaning.ts";
-import { ownerOf } from "../../core/meaning/owner_of.ts";
+import { storedAgentOf } from "../../core/meaning/stored_agent_of.ts";
 import { stateSubject } from "../../core/meaning/stored_types.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { quote } from "../../core/text/wording.ts";
@@ -47,7 +47,7 @@ export async function requireSameMeaning(
   sources.sort((a, b) => Number(a.writer.left ?? false) - Number(b.writer.left ?? false));
   const inherited = new Map<AgentId, Pick<WriterVersion, "meanings">>();
   for (const entry of grid.agents.values()) {
-    const agent = ownerOf(entry, definitions);
+    const agent = storedAgentOf(entry, definitions);
     const image = images.get(entry.id);
     const source = sourceOf(entry, sources);
     if (agent === undefined || image === undefined || source === undefined) continue;

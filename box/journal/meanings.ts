@@ -7,7 +7,7 @@ import { entryOfData, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
 import { meaningOf, withMeaning } from "../../core/meaning/meaning.ts";
 import { suspicionsOf } from "../../core/meaning/misreading.ts";
-import { ownerOf } from "../../core/meaning/owner_of.ts";
+import { storedAgentOf } from "../../core/meaning/stored_agent_of.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { realFiles } from "./files.ts";
 import {
@@ -40,7 +40,7 @@ export async function findMisreading(
   reader: Pick<Code, "grid" | "definitions">,
   written: WrittenData,
 ): Promise<string | undefined> {
-  const agent = ownerOf(entry, reader.definitions);
+  const agent = storedAgentOf(entry, reader.definitions);
   if (agent === undefined || written.writer === undefined) return undefined;
   const suspicions = suspicionsOf(written.writer.meanings ?? [], meaningOf(agent));
   const image = suspicions.length === 0 ? undefined : await written.image();
@@ -101,7 +101,7 @@ export function recordMeanings(
   manifest?: Manifest,
 ): Promise<void> {
   return amendManifest(folder, code, (entry, writer) => {
-    const agent = failed.includes(entry.id) ? undefined : ownerOf(entry, code.definitions);
+    const agent = failed.includes(entry.id) ? undefined : storedAgentOf(entry, code.definitions);
     // Its replicas take over the data that an agent had on one box, and later code is compared with theirs.
     if (agent !== undefined && roleOf(entry.type) === "former") return { meanings: [] };
     const meanings = agent && withMeaning(writer?.meanings, meaningOf(agent));

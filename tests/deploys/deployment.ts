@@ -9,7 +9,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { meaningOf, type Meanings, withMeaning } from "../../core/meaning/meaning.ts";
 import { suspicionsOf } from "../../core/meaning/misreading.ts";
-import { ownerOf } from "../../core/meaning/owner_of.ts";
+import { storedAgentOf } from "../../core/meaning/stored_agent_of.ts";
 import type { WorldOptions } from "../../sim/world/options.ts";
 import type { World } from "../../sim/world/world.ts";
 import { boxes, ChangingCode } from "../rigs/changing_code.ts";
@@ -38,7 +38,7 @@ export function refusalOn(
 ): string | undefined {
   const { grid } = world;
   const definitions = withParts(new Map([["code", definition]]), grid);
-  const entry = agentsOf(grid, box).find((each) => ownerOf(each, definitions));
+  const entry = agentsOf(grid, box).find((each) => storedAgentOf(each, definitions));
   if (entry === undefined) return undefined;
   const disk = world.dataOn(box);
   const image = byPresentNames(disk.images(), grid).get(entry.id);

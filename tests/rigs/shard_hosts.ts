@@ -9,8 +9,8 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Batch, Envelope, Input } from "../../core/messages/envelope.ts";
 import {
   concerns,
+  isMineOf,
   joinShares,
-  keysOf,
   shareOf,
   sourcesOf,
 } from "../../core/host/transfer/division.ts";
@@ -87,7 +87,7 @@ export class ShardHosts {
     const targets = Array.from({ length: into ?? 1 }, (_, shard) => {
       const division = { from, into, shard };
       const shares = sourcesOf(division).map((source) => {
-        const share = finish(shareOf(definition, stored[source], keysOf(division)));
+        const share = finish(shareOf(definition, stored[source], isMineOf(division)));
         return [source, encodeData(share)] as const;
       });
       return { division, shares };
@@ -97,7 +97,7 @@ export class ShardHosts {
       this.#shards = targets.map(({ division, shares }) => {
         const whole = shares.map(([source, text]) =>
           (old[source]?.records ?? []).slice(copiedAt[source])
-            .filter((record) => concerns(definition, record, keysOf(division)))
+            .filter((record) => concerns(definition, record, isMineOf(division)))
             .reduce(
               (share, record) => applyStored(definition, share, record, {}),
               decodeData(text) as unknown,

@@ -8,8 +8,8 @@ import type { TransferChunk } from "../../../core/host/transfer/arrival.ts";
 import {
   dividedRecord,
   type Division,
+  isMineOf,
   joinShares,
-  keysOf,
 } from "../../../core/host/transfer/division.ts";
 import { keepHighestMarkers } from "../../../core/host/transfer/highest_markers.ts";
 import { type Ledger, ledgerOf, storedOf } from "../../../core/host/records/ledger.ts";
@@ -88,7 +88,11 @@ function chunkAfter(
   if (after.drops !== data.drops) return "gone";
   try {
     const reader = `shard ${division.shard}`;
-    const chunk = readChunk(data, after, { reader, length: chunkLength, isMine: keysOf(division) });
+    const chunk = readChunk(data, after, {
+      reader,
+      length: chunkLength,
+      isMine: isMineOf(division),
+    });
     // `ahead` means that the bookmark is past this store. A partitioned replica may lag behind the
     // one that answered before, so it stays silent and does not restart the copy.
     if (typeof chunk === "string") {

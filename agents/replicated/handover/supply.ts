@@ -10,7 +10,7 @@ import { headOf } from "../../../core/host/transfer/arrival.ts";
 import {
   concerns,
   type IsMine,
-  keysOf,
+  isMineOf,
   shareOf,
   sourcesOf,
 } from "../../../core/host/transfer/division.ts";
@@ -180,7 +180,7 @@ function newSupply(
     outboxes.set(shard, {
       parts: [],
       rest,
-      isMine: targets.length > 1 ? keysOf(division) : undefined,
+      isMine: targets.length > 1 ? isMineOf(division) : undefined,
     });
   }
   const buffer = instance.beginHandover();

@@ -138,11 +138,11 @@ export function parseQueueKey(key: string): { readonly order: number; readonly i
   return { order: Number(key.slice(from, to)), id: textOfRowKey(key.slice(to + 1)) };
 }
 
-export const ownedPrefix = "of ";
+export const entityWorkPrefix = "of ";
 export const failingPrefix = "failing ";
 
 /**
- * The part of a key that follows `ownedPrefix` or `failingPrefix`. It sorts by entity first, since
+ * The part of a key that follows `entityWorkPrefix` or `failingPrefix`. It sorts by entity first, since
  * the separator is below every character of a row key.
  */
 export const entityOrderOf = (entity: string | undefined, id: string): string =>

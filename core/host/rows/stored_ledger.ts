@@ -22,8 +22,8 @@ import {
 import {
   countersOf,
   entityOrderOf,
+  entityWorkPrefix,
   failingPrefix,
-  ownedPrefix,
   placeKeyOf,
   queueKeyOf,
   queueOf,
@@ -183,7 +183,7 @@ export class StoredLedger {
 
   /** The ids of the work of an entity, or only those that begin with `start`. */
   workIdsOf(key: string, start = ""): IteratorObject<string, void> {
-    const prefix = ownedPrefix + entityOrderOf(key, "");
+    const prefix = entityWorkPrefix + entityOrderOf(key, "");
     const keys = this.#queues.size === 0
       ? [].values()
       : keysIn(this.#rows, "queue", prefix + rowKeyOf(start));
@@ -388,7 +388,7 @@ export class StoredLedger {
     const order = entityOrderOf(last.work.origin.entity, id);
     const isFailing = after?.work.error !== undefined;
     if (before === undefined || after === undefined) {
-      this.#set("queue", ownedPrefix + order, after ? "" : null, true);
+      this.#set("queue", entityWorkPrefix + order, after ? "" : null, true);
     }
     if (isFailing !== (before?.work.error !== undefined)) {
       this.#set("queue", failingPrefix + order, isFailing ? "" : null);

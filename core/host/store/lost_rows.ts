@@ -26,8 +26,8 @@ import { type Meta, metaKey } from "./meta.ts";
 import {
   countersOf,
   entityOrderOf,
+  entityWorkPrefix,
   failingPrefix,
-  ownedPrefix,
   parseQueueKey,
   placeKeyOf,
   queueKeyOf,
@@ -196,7 +196,9 @@ function* rebuildQueues(
     }
     const order = entityOrderOf(work.origin.entity, id);
     const failing = work.error === undefined ? undefined : failingPrefix + order;
-    for (const row of [queueKeyOf(id, work), placeKeyOf(id, work), ownedPrefix + order, failing]) {
+    for (
+      const row of [queueKeyOf(id, work), placeKeyOf(id, work), entityWorkPrefix + order, failing]
+    ) {
       if (row && store.get("queue", row) === undefined) changes.push(["queue", row, ""]);
     }
   }

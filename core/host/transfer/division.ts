@@ -55,7 +55,7 @@ type Keyed = Pick<AgentDefinition, "keyedBy">;
 const keysAtOnce = 10_000;
 
 /** Returns a test for whether a key belongs to the new shard. */
-export function keysOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
+export function isMineOf({ into = 1, shard }: Omit<Division, "from">): IsMine {
   return (key) => into === 1 || shardOf(key, into) === shard;
 }
 
@@ -131,7 +131,7 @@ export function dividedRecord(
   ledger: Ledger | undefined,
   division: Division,
 ): string | undefined {
-  const ifMine = (key: string, own = text) => keysOf(division)(key) ? own : undefined;
+  const ifMine = (key: string, own = text) => isMineOf(division)(key) ? own : undefined;
   if (isOwnedRecord(text)) {
     const key = firstStringOf(text);
     if (key !== migratedKey) return ifMine(ownerOf(key));
@@ -205,7 +205,7 @@ export function joinShares(
  * pile up at the receivers with each resharding.
  */
 function joinLedgers(ledgers: readonly Ledger[], division: Division): Ledger {
-  const isMine = keysOf(division);
+  const isMine = isMineOf(division);
   const session = sessionOf(division);
   const work: [id: string, work: Work][] = [];
   for (const ledger of ledgers) {

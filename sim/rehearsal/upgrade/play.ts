@@ -10,7 +10,7 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { entryOfData, wholeType } from "../../../core/grid/parts.ts";
 import { meaningOf, withMeaning } from "../../../core/meaning/meaning.ts";
 import { suspicionsOf } from "../../../core/meaning/misreading.ts";
-import { ownerOf } from "../../../core/meaning/owner_of.ts";
+import { storedAgentOf } from "../../../core/meaning/stored_agent_of.ts";
 import { quote } from "../../../core/text/wording.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../../workload/replicated.ts";
@@ -137,8 +137,8 @@ function findMisreading(
   const images = byPresentNames(disk.images(), next.grid);
   for (const entry of agentsOf(next.grid, box)) {
     const earlier = old.grid.agents.get(entry.id);
-    const before = earlier && ownerOf(earlier, old.definitions);
-    const after = ownerOf(entry, next.definitions);
+    const before = earlier && storedAgentOf(earlier, old.definitions);
+    const after = storedAgentOf(entry, next.definitions);
     const image = images.get(entry.id);
     if (before === undefined || after === undefined || image === undefined) continue;
     const stored = withMeaning(undefined, meaningOf(before)) ?? [];

@@ -5,7 +5,7 @@ import type { AgentEntry } from "../grid/grid.ts";
 import { roleOf, wholeType } from "../grid/parts.ts";
 
 /** The definition whose states and pending work an agent or a part stores; undefined if it stores none. */
-export function ownerOf(
+export function storedAgentOf(
   { type }: AgentEntry,
   definitions: ReadonlyMap<string, AgentDefinition>,
 ): AgentDefinition | undefined {
