@@ -37,7 +37,9 @@ export interface SalvageOptions {
 
 /** The result of a salvage, apart from the lost rows, which the draft itself lists. */
 interface Salvaged {
-  readonly entities: number;
+  /** How many keys the table of the entities has, and how many of those have the prefix of owned keys. */
+  readonly keys: number;
+  readonly prefixed: number;
   /** The derived tables that were emptied, and must be rebuilt from other rows. */
   readonly emptied: Table[];
 }
@@ -142,9 +144,9 @@ function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
     }
   }
   const counted = draft.prepare(
-    "select count(*) as entities from entity_checksums where instr(key, ?) != 1",
+    "select count(*) as keys, total(instr(key, ?) = 1) as prefixed from entity_checksums",
   ).get(parts.ownedPrefix);
-  return { ...counted as { entities: number }, emptied };
+  return { ...counted as { keys: number; prefixed: number }, emptied };
 }
 
 function serve(parts: typeof threadParts): ThreadHandlers<SalvageRequest, Salvaged> {
@@ -232,7 +234,7 @@ export async function draftSalvaged(
   if (free < size) throw new Error(`a copy needs ${size} bytes, and the disk has ${free} free`);
   using onError = new DisposableStack();
   onError.defer(() => removeDraft(path));
-  const { entities, emptied } = await copyInThread({ path, draft, meta }, options);
+  const { keys, prefixed, emptied } = await copyInThread({ path, draft, meta }, options);
   assert(
     emptied.every((table) => isDerived(table, "")),
     "a salvage empties only tables that can be rebuilt",
@@ -241,6 +243,7 @@ export async function draftSalvaged(
     using open = new DisposableStack();
     const reader = open.adopt(new SqliteReader(draft, "live"), (reader) => reader.close());
     const found = readMeta(reader, name);
+    const entities = found.hasOwned ? keys - prefixed : keys;
     if (entities < found.entities) {
       throw new Error(`it has lost ${found.entities - entities} entities whose keys are unknown`);
     }
