@@ -10,8 +10,11 @@ import { storedRowsOf } from "./step_rows.ts";
 
 export const purgeTimer = "ovid.purge";
 
-/** The pause between two steps of a purge. It is longer while the store or the group is behind. */
-const pauseMs = { usual: 1, behind: 10 };
+/**
+ * The pause before a step of a purge. It is longer while the store or the group is behind. The first one lets the
+ * deletion be synced and answered before the purge takes the thread and the disk.
+ */
+const pauseMs = { first: 20, usual: 1, behind: 10 };
 
 /** Whether some entity has rows to purge. */
 export const awaitsPurge = ({ hasOwned, rows }: AgentData): boolean =>
@@ -21,6 +24,7 @@ export class Purge {
   readonly #data: AgentData;
   #mayHaveWork: boolean;
   #isSet = false;
+  #isFirst = false;
   /** Entities take turns, so that a huge one keeps no other waiting. */
   #from = purgePrefix;
   /** The marks of the entities whose heads cannot be read. The next start tries them again. */
@@ -40,12 +44,17 @@ export class Purge {
 
   /** Call this when an entity gets a mark. */
   wake(): void {
+    this.#isFirst ||= !this.#mayHaveWork;
     this.#mayHaveWork = true;
   }
 
   arm(step: Step): void {
     this.#isSet = true;
-    step.armTimer(purgeTimer, this.#isBehind ? pauseMs.behind : pauseMs.usual);
+    step.armTimer(
+      purgeTimer,
+      pauseMs[this.#isFirst ? "first" : this.#isBehind ? "behind" : "usual"],
+    );
+    this.#isFirst = false;
   }
 
   /** The handler of {@linkcode purgeTimer}. */
