@@ -19,6 +19,7 @@ import { type Fit, quickFitOf } from "../state/quick_fit.ts";
 import { defined, StateSchema } from "./state_schema.ts";
 import { unlessThrown } from "../../error.ts";
 import { readJson } from "../../data/json.ts";
+import { defaultsByField } from "../state/defaults.ts";
 
 export class RowSchema implements RowCodec {
   readonly code: AgentDefinition;
@@ -33,7 +34,9 @@ export class RowSchema implements RowCodec {
     this.#schema = new StateSchema(schema, "row");
     this.#fits = quickFitOf(this.#schema.type);
     this.#currentStart = `{"version":${code.version},"state":`;
-    this.#hasNoDefaults = code.derived?.updates?.defaults().size === 0;
+    this.#hasNoDefaults = defaultsByField(this.#schema.type).values().every(({ length }) =>
+      length === 0
+    );
   }
 
   decode(text: string): Fields {
