@@ -6,6 +6,9 @@ import { type Missed, missed } from "../core/messages/events.ts";
 import { Queue } from "../core/host/queue.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import type { OptionTable } from "../core/text/option_table.ts";
+import type { Placed } from "../core/messages/changes.ts";
+import type { RowId, RowRange } from "../core/contract/rows.ts";
+import type { Emitted } from "../core/activities/emitted.ts";
 
 /** The options of a subscription. */
 export interface SubscribeOptions {
@@ -19,7 +22,41 @@ export interface SubscribeOptions {
   readonly bufferMax?: number;
 }
 
-export const subscribeOptions: OptionTable<SubscribeOptions> = {
+/** The options of a subscription that can be resumed. */
+export type FollowOptions = Pick<SubscribeOptions, "signal" | "deadlineMs"> & {
+  /** The entity to follow, or up to 100 of them. */
+  readonly key: string | number | { readonly in: readonly (string | number)[] };
+  /** The `cursor` of a first page, or of the last event that was handled; default: from now on. */
+  readonly after?: string | undefined;
+  /** How many events may wait for the loop; default 10,000. Further ones are fetched once it has caught up. */
+  readonly bufferMax?: number;
+};
+
+/** Word that some changes of an entity are lost to a reader. It must list that entity's rows, or query its state, again. */
+export type MissedChanges = Missed & Placed;
+
+/** A change of an entity's rows. `row` is the row as it is now, whether it is new or not. */
+export type RowEvent<Row = Record<string, unknown>> =
+  | { readonly type: "row"; readonly id: RowId; readonly row: Row } & Placed
+  | { readonly type: "deleted"; readonly id: RowId } & Placed
+  | { readonly type: "deletedRange"; readonly range: RowRange } & Placed
+  | MissedChanges;
+
+/** An event that an activity of an entity has emitted. */
+export type EmittedEvent<Event = AnyMessage> =
+  | { readonly type: "emitted"; readonly event: Event & Required<Emitted> } & Placed
+  | MissedChanges;
+
+/** @internal */
+export type AnySubscribeOptions = Omit<SubscribeOptions, "key"> & Partial<FollowOptions> & {
+  readonly rows?: string;
+  readonly emitted?: boolean;
+};
+
+export const subscribeOptions: OptionTable<AnySubscribeOptions> = {
+  rows: true,
+  emitted: true,
+  after: true,
   key: true,
   signal: true,
   deadlineMs: true,
@@ -30,7 +67,7 @@ export const subscribeOptions: OptionTable<SubscribeOptions> = {
  * The events of an agent or of one key, in order and without duplicates. An event `{ type:
  * "ovid.missed" }` marks each possible gap. Leaving the loop ends the subscription.
  */
-export interface Subscription<E = AnyMessage> extends AsyncIterableIterator<E | Missed> {
+export interface Subscription<E = AnyMessage, Gap = Missed> extends AsyncIterableIterator<E | Gap> {
   /**
    * Resolves when the subscription is active: no later event is lost without an `ovid.missed`. A
    * query that is asked afterwards sees the effects of all earlier events.
@@ -50,6 +87,7 @@ export class SubscriptionBuffer implements Subscription {
   readonly #events = new Queue<AnyMessage>();
   readonly #bufferMax: number;
   readonly #onEnd: () => void;
+  readonly #onEmpty: () => void;
   /** Whether events were dropped from the front of the buffer, so that `missed` comes next. */
   #hasGap = false;
   #latest: AnyMessage | undefined;
@@ -58,9 +96,19 @@ export class SubscriptionBuffer implements Subscription {
   #failure: OperationError | undefined;
   readonly #wakeups: (() => void)[] = [];
 
-  constructor(bufferMax: number, onEnd: () => void) {
+  /** @param onEmpty Called when the loop has taken all events, and waits for more. */
+  constructor(bufferMax: number, onEnd: () => void, onEmpty = () => {}) {
+    this.#onEmpty = onEmpty;
     this.#bufferMax = bufferMax;
     this.#onEnd = onEnd;
+  }
+
+  get size(): number {
+    return this.#events.size;
+  }
+
+  get hasStarted(): boolean {
+    return this.#hasStarted;
   }
 
   start(): void {
@@ -92,6 +140,7 @@ export class SubscriptionBuffer implements Subscription {
       const value = this.#hasGap ? missed : this.#events.shift();
       this.#hasGap = false;
       if (value !== undefined) return { done: false, value };
+      this.#onEmpty();
       await this.#nextChange();
     }
     if (this.#failure !== undefined) throw this.#failure;

@@ -20,7 +20,11 @@ import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { BoxLinks } from "./box_links.ts";
 import { possibleMs } from "./durations.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
-import { type SubscribeOptions, SubscriptionBuffer } from "./subscription.ts";
+import { type AnySubscribeOptions, SubscriptionBuffer } from "./subscription.ts";
+import { ChangeSubscriptions } from "./change_subscriptions.ts";
+import type { Wanted } from "../core/messages/follower.ts";
+import { changeLimits } from "../core/messages/changes.ts";
+import { fieldsOf } from "../core/data/record.ts";
 
 /** What subscriptions need of their client. */
 export interface SubscriptionsOptions {
@@ -30,13 +34,15 @@ export interface SubscriptionsOptions {
   /** The index of the link that a shard's questions go through. */
   placeOf(shard: number): number | undefined;
   send(place: number, message: AnyMessage): void;
+  ask(query: AnyMessage): Promise<unknown>;
 }
 
 /** The subscriptions of one topic. */
 interface Readers {
   hasStarted: boolean;
-  /** Each subscription's inbox, with the timer for its start deadline. */
-  readonly inboxes: Map<SubscriptionBuffer, ClockTimer | undefined>;
+  /** Whether a subscription that can be resumed needs the topic. */
+  isFollowed: boolean;
+  readonly inboxes: Set<SubscriptionBuffer>;
 }
 
 export class Subscriptions {
@@ -52,55 +58,75 @@ export class Subscriptions {
     send: (request, attempt) => this.#send(request, attempt),
     started: (topic) => this.#start(topic),
     deliver: (topic, event) => {
-      for (const inbox of this.#topics.get(topic)?.inboxes.keys() ?? []) inbox.push(event);
+      if (this.#changes.hear(topic, event)) return;
+      for (const inbox of this.#topics.get(topic)?.inboxes ?? []) inbox.push(event);
     },
     refused: (topic, why) => {
       const readers = this.#topics.get(topic);
       this.#topics.delete(topic);
-      this.#fail(readers, describeRefusal(this.#options.agent, why));
+      this.#fail(topic, readers, describeRefusal(this.#options.agent, why));
     },
   };
+
+  readonly #changes = new ChangeSubscriptions({
+    ask: (query) => this.#options.ask(query),
+    want: (key) => Object.assign(this.#readersOf(key), { isFollowed: true }).hasStarted,
+    unwant: (key) => {
+      const readers = this.#topics.get(key);
+      if (readers !== undefined) readers.isFollowed = false;
+      this.#release(key, readers);
+    },
+  });
 
   constructor(options: SubscriptionsOptions) {
     this.#options = options;
   }
 
   /** @throws {TypeError | RangeError} if an option is invalid. */
-  open(options: SubscribeOptions & { readonly deadlineMs: number }): SubscriptionBuffer {
+  open(options: AnySubscribeOptions & { readonly deadlineMs: number }): SubscriptionBuffer {
     const { key, signal, deadlineMs, bufferMax = 10_000 } = options;
-    const topic = key === undefined ? null : entityKeyOf(key);
-    if (topic === undefined) {
-      throw new TypeError(
-        `Cannot subscribe to key ${JSON.stringify(key)}, expected a string or a number`,
-      );
-    }
-    if (isInexactKey(key)) throw new RangeError(`Cannot subscribe to key ${key}: ${inexactKey}`);
+    const wanted = wantedIn(options);
+    const topic = wanted !== undefined || key === undefined ? null : keyOf(key);
     if (!(bufferMax >= 1)) {
       throw new RangeError(`Cannot subscribe with bufferMax ${bufferMax}, expected at least 1`);
     }
     const abort = () => inbox.close();
-    const inbox: SubscriptionBuffer = new SubscriptionBuffer(bufferMax, () => {
+    const late = () => inbox.hasStarted || inbox.fail(this.#timeoutError());
+    const deadline = this.#options.clock.startTimer(possibleMs(deadlineMs), late);
+    const onEnd = () => {
       signal?.removeEventListener("abort", abort);
-      this.#leave(topic, readers, inbox);
-    });
-    const known = this.#topics.get(topic);
-    const readers: Readers = known ?? { hasStarted: false, inboxes: new Map() };
-    const { clock } = this.#options;
-    const late = () => inbox.fail(this.#timeoutError());
-    const deadline = readers.hasStarted
-      ? undefined
-      : clock.startTimer(possibleMs(deadlineMs), late);
-    readers.inboxes.set(inbox, deadline);
-    if (readers.hasStarted) inbox.start();
-    if (known === undefined) {
-      this.#topics.set(topic, readers);
-      this.#timer ??= clock.startTimer(tickMs, () => this.#tick());
-      subscribe(this.#subscriber, topic, this.#ports);
-    }
+      deadline.stop();
+    };
+    const inbox = wanted === undefined
+      ? this.#openPlain(topic, bufferMax, onEnd)
+      : this.#changes.open(wanted, bufferMax, onEnd);
     signal?.addEventListener("abort", abort);
     if (signal?.aborted) abort();
     if (this.#options.links.absence !== undefined) this.failIfRefused();
     return inbox;
+  }
+
+  #openPlain(topic: Topic, bufferMax: number, onEnd: () => void): SubscriptionBuffer {
+    const readers = this.#readersOf(topic);
+    const inbox = new SubscriptionBuffer(bufferMax, () => {
+      onEnd();
+      readers.inboxes.delete(inbox);
+      this.#release(topic, readers);
+    });
+    readers.inboxes.add(inbox);
+    if (readers.hasStarted) inbox.start();
+    return inbox;
+  }
+
+  /** Subscribes to a topic, unless that was done. */
+  #readersOf(topic: Topic): Readers {
+    const known = this.#topics.get(topic);
+    if (known !== undefined) return known;
+    const readers: Readers = { hasStarted: false, isFollowed: false, inboxes: new Set() };
+    this.#topics.set(topic, readers);
+    this.#timer ??= this.#options.clock.startTimer(tickMs, () => this.#tick());
+    subscribe(this.#subscriber, topic, this.#ports);
+    return readers;
   }
 
   /** Handles a message from the agent. Returns whether it concerned subscriptions. */
@@ -117,8 +143,8 @@ export class Subscriptions {
   }
 
   close(): void {
-    for (const { inboxes } of this.#topics.values()) {
-      for (const each of inboxes.keys()) each.close();
+    for (const [topic, { inboxes }] of this.#topics) {
+      for (const each of [...inboxes, ...this.#changes.buffersOf(topic)]) each.close();
     }
   }
 
@@ -126,6 +152,7 @@ export class Subscriptions {
     // Restart the timer first, so that it is stopped if the last subscription ends below.
     this.#timer = this.#options.clock.startTimer(tickMs, () => this.#tick());
     tickSubscriber(this.#subscriber, this.#ports);
+    this.#changes.tick();
     this.failIfRefused();
   }
 
@@ -135,7 +162,9 @@ export class Subscriptions {
     const refusals = this.#openRefusals();
     if (absence === undefined && refusals.length < open.length) return;
     const why = absence ?? refusals.join("; ");
-    for (const readers of this.#topics.values()) if (!readers.hasStarted) this.#fail(readers, why);
+    for (const [topic, readers] of this.#topics) {
+      if (!readers.hasStarted) this.#fail(topic, readers, why);
+    }
   }
 
   #openRefusals(): string[] {
@@ -155,24 +184,22 @@ export class Subscriptions {
     const readers = this.#topics.get(topic);
     if (readers === undefined) return;
     readers.hasStarted = true;
-    for (const [inbox, deadline] of readers.inboxes) {
-      deadline?.stop();
-      inbox.start();
-    }
+    for (const inbox of readers.inboxes) inbox.start();
+    this.#changes.noteLive(topic);
   }
 
-  #leave(topic: Topic, { inboxes }: Readers, inbox: SubscriptionBuffer): void {
-    inboxes.get(inbox)?.stop();
-    inboxes.delete(inbox);
-    if (inboxes.size > 0) return;
+  /** Ends the subscription to a topic that nothing needs any more. */
+  #release(topic: Topic, readers: Readers | undefined): void {
+    if (readers !== undefined && (readers.inboxes.size > 0 || readers.isFollowed)) return;
     if (this.#topics.delete(topic)) unsubscribe(this.#subscriber, topic, this.#ports);
     if (this.#topics.size > 0) return;
     this.#timer?.stop();
     this.#timer = undefined;
   }
 
-  #fail(readers: Readers | undefined, why: string): void {
-    for (const inbox of readers?.inboxes.keys() ?? []) inbox.fail(this.#error(why));
+  #fail(topic: Topic, readers: Readers | undefined, why: string): void {
+    const inboxes = [...readers?.inboxes ?? [], ...this.#changes.buffersOf(topic)];
+    for (const inbox of inboxes) inbox.fail(this.#error(why));
   }
 
   #timeoutError(): OperationError {
@@ -183,4 +210,35 @@ export class Subscriptions {
   #error(why: string, code?: "timeout"): OperationError {
     return new OperationError(true, `Cannot subscribe to ${this.#options.agent}: ${why}`, code);
   }
+}
+
+function keyOf(given: unknown): string {
+  const key = entityKeyOf(given);
+  if (key === undefined) {
+    throw new TypeError(
+      `Cannot subscribe to key ${JSON.stringify(given)}, expected a string or a number`,
+    );
+  }
+  if (isInexactKey(given)) throw new RangeError(`Cannot subscribe to key ${given}: ${inexactKey}`);
+  return key;
+}
+
+/** What a subscription that can be resumed follows; undefined for any other. */
+function wantedIn({ rows, emitted = false, key, after }: AnySubscribeOptions): Wanted | undefined {
+  if (rows === undefined && !emitted) {
+    if (after === undefined) return undefined;
+    throw new TypeError('Cannot subscribe with "after": only "rows" and "emitted" can be resumed');
+  }
+  if (rows !== undefined && emitted) {
+    throw new TypeError('Cannot subscribe to both "rows" and "emitted". Make two subscriptions');
+  }
+  if (typeof (after ?? "") !== "string") {
+    throw new TypeError(`Cannot subscribe after ${JSON.stringify(after)}, expected a cursor`);
+  }
+  const several = fieldsOf(key).in;
+  const keys = [...new Set(Array.from(Array.isArray(several) ? several : [key], keyOf))];
+  if (keys.length >= 1 && keys.length <= changeLimits.keys) return { rows, keys, after };
+  throw new RangeError(
+    `Cannot subscribe to ${keys.length} keys, expected 1 to ${changeLimits.keys}`,
+  );
 }

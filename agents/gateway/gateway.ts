@@ -34,6 +34,7 @@ import { openApiOf } from "./openapi.ts";
 import { isForEvents, openApiPath, questionOf, targetOf, unknownPath } from "./routes.ts";
 import { type Gateway, type GatewayContext, parts } from "./state.ts";
 import {
+  changeStreamsOf,
   dropStream,
   endStreams,
   openStream,
@@ -44,6 +45,7 @@ import {
 } from "./streams.ts";
 import { listQuestionOf, operationQuestionOf } from "./lists.ts";
 import { defineSystemAgent } from "../../core/host/system_agent.ts";
+import { changeSourceOf, refuseChanges } from "./change_routes.ts";
 
 export const gateway = defineSystemAgent({
   ...parts,
@@ -60,9 +62,11 @@ export const gateway = defineSystemAgent({
     health: askAgents,
     tick: tickStreams,
     write: (state, ctx) => writeStreams(state, ctx),
+    writeChanges: (state, ctx) => changeStreamsOf(state, ctx).write(),
   },
   onStop(state, ctx) {
     endProbes(state, ctx, stoppingAnswer);
+    changeStreamsOf(state, ctx).endAll(() => stoppingAnswer);
     endStreams(state, ctx);
     finishCalls(state, ctx);
   },
@@ -84,6 +88,7 @@ export const gateway = defineSystemAgent({
         case "closed":
           state.health.probes.delete(event.id);
           dropStream(state, ctx, event.id);
+          changeStreamsOf(state, ctx).drop(event.id);
           return dropCall(state, ctx, event.id);
       }
     },
@@ -103,6 +108,7 @@ export const gateway = defineSystemAgent({
   liveAttrs: ["expose", "list"],
   regrid(state, ctx) {
     regridCalls(state, ctx);
+    changeStreamsOf(state, ctx).endAll((source) => refuseChanges(source, ctx));
     regridStreams(state, ctx);
   },
 });
@@ -118,6 +124,10 @@ function serve(
   if (refusal !== undefined) return refusal;
   const target = targetOf(request.path, ctx);
   if (target && isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
+  const source = target === undefined ? changeSourceOf(request.path, ctx) : undefined;
+  if (source !== undefined) {
+    return refuseChanges(source, ctx) ?? changeStreamsOf(state, ctx).open(request, source);
+  }
   if (state.isStopping) return stoppingAnswer;
   const { path, method } = request;
   const { token, metrics = token !== undefined } = ctx.attrs;

@@ -242,6 +242,13 @@ function pageOf(asks: readonly AskSchemas[], row?: Fields): Fields {
     : { rows: arrayOf(objectOf({ key: text, id: stringOrNumber, row })) };
   return objectOf(items, {
     failed,
+    ...row &&
+      {
+        cursor: {
+          ...text,
+          description: 'With a feed: the "after" of a stream that goes on from a first page',
+        },
+      },
     next: { ...text, description: "Missing on the last page. An earlier one may be short" },
   });
 }

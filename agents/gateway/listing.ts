@@ -123,7 +123,7 @@ export function partialAnswer(listing: Listing | undefined): GatewayAnswer | und
 function pageAnswer(
   { progress: { query, question, page }, texts, lost }: OpenList,
 ): GatewayAnswer {
-  const { items, next } = page;
+  const { items, next, cursor } = page;
   const failed = (question && lost ? [...page.failed ?? [], ...lost] : page.failed)?.map(
     shownFailure,
   );
@@ -133,7 +133,7 @@ function pageAnswer(
     ? undefined
     : describeIncomplete({ items, ...failed && { failed } }, option);
   if (lack !== undefined) return errorAnswer(500, lack, true, { code: "incomplete" });
-  const others = JSON.stringify({ failed, next }).slice(1, -1);
+  const others = JSON.stringify({ failed, next, cursor }).slice(1, -1);
   return { status: 200, body: `{"${name}":[${texts.join()}]${others && `,${others}`}}` };
 }
 

@@ -87,7 +87,7 @@ export function exposedRowsOf({ fromClients = [] }: AgentDefinition): string[] {
 type ListTarget = RouteTarget & { readonly rows?: string };
 
 /** What the start of a path lists; undefined if it names no list. */
-function listTargetOf(start: string, ctx: GatewayContext): ListTarget | undefined {
+export function listTargetOf(start: string, ctx: GatewayContext): ListTarget | undefined {
   const target = targetOf(start, ctx);
   if (target !== undefined) return target.name === listName ? target : undefined;
   const last = start.lastIndexOf("/");
@@ -112,6 +112,18 @@ export function listQuestionOf(
   const isExposed = findExposed(definition, name) !== undefined;
   if (!attrs.list.includes(agent)) return isExposed ? undefined : notListed(target);
   return isExposed && request.method === "POST" ? undefined : plainListOf(request, target);
+}
+
+/** The answer if the gateway does not show an agent's entities, or that collection of theirs. */
+export function refuseList(
+  target: ListTarget,
+  { attrs }: GatewayContext,
+): GatewayAnswer | undefined {
+  const { agent, definition, rows } = target;
+  if (!attrs.list.includes(agent)) return notListed(target);
+  if (rows === undefined || exposedRowsOf(definition).includes(rows)) return undefined;
+  const why = `name ${quote(clientNameOfRows(rows))} in its fromClients`;
+  return errorAnswer(404, `Cannot list the rows of ${quote(agent)}: ${why}`, true);
 }
 
 function notListed({ agent, definition }: RouteTarget): GatewayAnswer {
@@ -145,12 +157,9 @@ export function operationQuestionOf(
   const last = path.lastIndexOf("/");
   const target = listTargetOf(path.slice(0, last), ctx);
   if (target === undefined) return undefined;
-  if (!ctx.attrs.list.includes(target.agent)) return notListed(target);
+  const refusal = refuseList(target, ctx);
+  if (refusal !== undefined) return refusal;
   const { rows } = target;
-  if (rows !== undefined && !exposedRowsOf(target.definition).includes(rows)) {
-    const why = `name ${quote(clientNameOfRows(rows))} in its fromClients`;
-    return errorAnswer(404, `Cannot list the rows of ${quote(target.agent)}: ${why}`, true);
-  }
   const operation = path.slice(last + 1);
   if (!isOperation(operation)) {
     return notFound(

@@ -8,9 +8,11 @@ import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import { idempotencyKeyLengthMax } from "../../core/contract/tags.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";
-import { started } from "./streams.ts";
+import { started } from "./stream_texts.ts";
 import { describeListOperations, describePlainList, type ListDescription } from "./list_openapi.ts";
 import { askableIn, exposedRowsOf, listName, listPathOf } from "./lists.ts";
+import { emittedName } from "./change_routes.ts";
+import { changeLimits } from "../../core/messages/changes.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -106,6 +108,9 @@ export function openApiOf(
     if (takesSubscribers(definition)) {
       const event = eventSchemaOf(definition, nameOf);
       add("get", eventsName, streamOf(definition, event, listed.includes(agent)));
+      const path = `${pathOf(agent, eventsName)}/${emittedName}`;
+      const emits = definition.keyedBy !== undefined && definition.activities !== undefined;
+      if (emits) add("get", emittedName, changeStreamOf("emitted", { event }), path);
     }
     if (!listed.includes(agent)) continue;
     const addLists = (all: ReturnType<typeof describeListOperations>, rows?: string) => {
@@ -121,6 +126,19 @@ export function openApiOf(
       const own = addSchema(schemas, `${agent}.rows.${name}`, definition.rows?.[name]?.schema);
       const rows = { name, schema: { $ref: referenceTo(own) } };
       addLists(describeListOperations(definition, [], rows), name);
+      if (!definition.rows?.[name]?.feed) continue;
+      const fields = {
+        id: { type: ["string", "number"] },
+        row: rows.schema,
+        range: { type: "object" },
+      };
+      const path = listPathOf(agent, eventsName, name);
+      add(
+        "get",
+        `rows_${name}_${eventsName}`,
+        changeStreamOf("row, deleted, deletedRange", fields),
+        path,
+      );
     }
     if (definition.index === undefined) continue;
     add("get", listName, listOf(listName, describePlainList()));
@@ -248,6 +266,32 @@ function askSchemaOf(schema: Fields, type: string, keyedBy: string): Fields {
       ...[required ?? []].flat().filter((name) => name !== keyedBy && name !== "type"),
     ],
     properties: { ...others, type: { const: type } },
+  };
+}
+
+/** Describes a stream that can be resumed, whose events have these types and fields. */
+function changeStreamOf(types: string, fields: Fields): Fields {
+  const text = { type: "string" };
+  const keys = { type: "array", items: text, minItems: 1, maxItems: changeLimits.keys };
+  const schema = {
+    type: "object",
+    required: ["type"],
+    properties: { type: text, key: text, ...fields },
+  };
+  return {
+    summary: eventsName,
+    description: "The changes of some entities after a cursor, as server-sent events.",
+    parameters: [
+      { name: "key", in: "query", required: true, description: "The entities", schema: keys },
+      { name: "after", in: "query", description: "A cursor; default: from now on", schema: text },
+      { name: "Last-Event-ID", in: "header", description: 'Replaces "after"', schema: text },
+    ],
+    responses: {
+      200: {
+        description: `The type of an event is ${types}, or ${missed.type}. Its id is its cursor`,
+        content: { "text/event-stream": { schema } },
+      },
+    },
   };
 }
 

@@ -16,6 +16,7 @@ import type { Listing } from "./listing.ts";
 import type { HangUpStats } from "./hang_ups.ts";
 import { newReserve, type PortReserve } from "./reserve.ts";
 import type { SystemContext } from "../../core/host/system_agent.ts";
+import type { Follower, OpenQuery, Reader } from "../../core/messages/follower.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -127,6 +128,26 @@ export interface Publisher {
   readonly agent: AgentId;
   readonly subscriber: Subscriber;
   readonly channels: Map<Topic, Channel>;
+  readonly follower: Follower<ChangeStream>;
+  /** The follower's queries, by their numbers in the session with the agent. */
+  readonly queries: Map<
+    number,
+    { readonly open: OpenQuery<ChangeStream>; readonly endsAt: number }
+  >;
+}
+
+/** A stream that can be resumed: see change_streams.ts. */
+export interface ChangeStream {
+  readonly agent: AgentId;
+  /** The collection; undefined for emitted events. */
+  readonly rows: string | undefined;
+  readonly exchange: number;
+  readonly origin: string | undefined;
+  /** Whether its reader would give up for good after an error, and so is asked to retry instead. */
+  readonly retries: boolean;
+  /** When its request is turned away, unless the stream has begun. */
+  readonly endsAt: number;
+  unsent: string;
 }
 
 export interface Streams {
@@ -141,6 +162,13 @@ export interface Streams {
   readonly due: Set<Channel>;
   /** The text that is being written, and the streams that do not have it yet. */
   writing: { readonly text: string; readonly exchanges: number[] };
+  readonly changes: {
+    /** By HTTP exchange. */
+    readonly readers: Map<number, Reader<ChangeStream>>;
+    /** The streams without their headers, and those with `unsent` text, oldest first. */
+    readonly starting: Set<ChangeStream>;
+    readonly due: Set<ChangeStream>;
+  };
   /** How many event ids the gateway has assigned. */
   ids: number;
   heartbeatAt: number;
@@ -189,7 +217,7 @@ export const parts = {
   attrs,
   protocol: {},
   fromClients: [],
-  timers: ["look", "tick", "write", "health"],
+  timers: ["look", "tick", "write", "writeChanges", "health"],
   devices: ["http"],
   init: (): Gateway => ({
     life: "",
@@ -205,6 +233,7 @@ export const parts = {
       lingering: new Map(),
       due: new Set(),
       writing: { text: "", exchanges: [] },
+      changes: { readers: new Map(), starting: new Set(), due: new Set() },
       ids: 0,
       heartbeatAt: 0,
       isTicking: false,

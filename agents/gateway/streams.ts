@@ -14,7 +14,7 @@ import {
   type SubscriptionRefusal,
 } from "../../core/messages/events.ts";
 import { shardOf } from "../../core/grid/shard.ts";
-import { asksForStream, retryAfter, retryLine } from "../../core/contract/http_rules.ts";
+import { asksForStream, retryLine } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   hearAgent,
@@ -41,9 +41,9 @@ import { refuseEncoding } from "../http/encoding.ts";
 import { enterReserve, leaveReserve } from "./reserve.ts";
 import { shardingOf } from "./shards.ts";
 import type { Channel, EventStreamRequest, Gateway, GatewayContext, Publisher } from "./state.ts";
-
-/** The first event of a stream without a gap. Some readers drop an id that comes without data. */
-export const started = { type: "ovid.started" } as const;
+import { crowdedAnswer, frameOf, lateAnswer, started, writesMax } from "./stream_texts.ts";
+import { ChangeStreams } from "./change_streams.ts";
+import { hearEvent, noteLive } from "../../core/messages/follower.ts";
 
 /** How often each stream gets a comment, so that proxies keep it and a reader that has gone is noticed. */
 const heartbeatMs = 15_000;
@@ -55,20 +55,11 @@ const heartbeatMs = 15_000;
 const lingerMs = 10_000;
 const lingeringMax = 10_000;
 
-/** How many streams one step writes to. */
-const writesMax = 250;
-
 /**
  * How many characters a channel buffers for its streams. Beyond that, the buffered events are
  * dropped and the readers are told of the gap.
  */
 const unsentMax = 1 << 20;
-
-/**
- * Frames an event. JSON has no raw line breaks, so a user's text cannot end the line or inject a
- * field.
- */
-const frameOf = (event: AnyMessage) => `data: ${JSON.stringify(event)}\n\n`;
 
 /** Takes a request for the events of an agent. Returns the answer that refuses it, if any. */
 export function openStream(
@@ -118,6 +109,20 @@ function groupsOf({ agent, topic }: Channel, ctx: GatewayContext): unknown[] {
   return [agent, sharding && shardOf(topic, sharding.into), subscribeType, topic];
 }
 
+/** The streams that can be resumed. They share the subscriptions of this file, and its timer. */
+export function changeStreamsOf(state: Gateway, ctx: GatewayContext): ChangeStreams {
+  return new ChangeStreams(state, ctx, {
+    publisherOf: (agent) => publisherOf(state, agent),
+    want: (agent, key) => channelOf(state, ctx, agent, key).id !== undefined,
+    unwant(agent, key) {
+      const channel = publisherOf(state, agent).channels.get(key);
+      const isUsed = channel === undefined || channel.open.size + channel.waiting.size > 0 ||
+        state.streams.lingering.has(channel);
+      if (!isUsed) closeChannel(state, ctx, channel);
+    },
+  });
+}
+
 /** Forgets a stream that has ended, and lets its channel linger if it was the last one. */
 export function dropStream(state: Gateway, ctx: GatewayContext, exchange: number): void {
   const { channels, lingering } = state.streams;
@@ -138,7 +143,8 @@ export function dropStream(state: Gateway, ctx: GatewayContext, exchange: number
 export function takeEvent(state: Gateway, ctx: GatewayContext, message: AnyMessage): boolean {
   const publisher = state.streams.publishers.get(ctx.from);
   return publisher !== undefined &&
-    hearAgent(publisher.subscriber, message, portsOf(state, ctx, publisher));
+    (hearAgent(publisher.subscriber, message, portsOf(state, ctx, publisher)) ||
+      (publisher.queries.size > 0 && changeStreamsOf(state, ctx).take(message)));
 }
 
 /**
@@ -158,6 +164,7 @@ export function tickStreams(state: Gateway, ctx: GatewayContext): void {
   }
   const beats = ctx.now >= streams.heartbeatAt;
   if (beats) streams.heartbeatAt = ctx.now + heartbeatMs;
+  changeStreamsOf(state, ctx).tick(beats);
   streams.isTicking = false;
   for (const publisher of streams.publishers.values()) {
     tickSubscriber(publisher.subscriber, portsOf(state, ctx, publisher));
@@ -230,12 +237,19 @@ export function endStreams(
   }
 }
 
+function publisherOf({ streams, life }: Gateway, agent: AgentId): Publisher {
+  return streams.publishers.getOrInsertComputed(agent, () => ({
+    agent,
+    subscriber: newSubscriber(life),
+    channels: new Map(),
+    follower: new Map(),
+    queries: new Map(),
+  }));
+}
+
 function channelOf(state: Gateway, ctx: GatewayContext, agent: AgentId, topic: Topic): Channel {
   const { streams } = state;
-  const publisher = streams.publishers.getOrInsertComputed(
-    agent,
-    () => ({ agent, subscriber: newSubscriber(state.life), channels: new Map() }),
-  );
+  const publisher = publisherOf(state, agent);
   const known = publisher.channels.get(topic);
   if (known !== undefined) return known;
   const channel: Channel = {
@@ -260,8 +274,9 @@ function channelOf(state: Gateway, ctx: GatewayContext, agent: AgentId, topic: T
 function closeChannel(state: Gateway, ctx: GatewayContext, channel: Channel): void {
   const { publishers, starting, lingering } = state.streams;
   const publisher = publishers.get(channel.agent);
-  starting.delete(channel);
   lingering.delete(channel);
+  if (channel.topic !== null && publisher?.follower.has(channel.topic)) return;
+  starting.delete(channel);
   if (!publisher?.channels.delete(channel.topic)) return;
   unsubscribe(publisher.subscriber, channel.topic, portsOf(state, ctx, publisher));
 }
@@ -269,8 +284,9 @@ function closeChannel(state: Gateway, ctx: GatewayContext, channel: Channel): vo
 function portsOf(
   state: Gateway,
   ctx: GatewayContext,
-  { agent, channels }: Publisher,
+  { agent, channels, follower }: Publisher,
 ): SubscriberPorts {
+  const followerPorts = () => changeStreamsOf(state, ctx).portsOf(agent);
   return {
     send: (wish) => ctx.system.sendUnchecked(agent, wish),
     started(topic) {
@@ -283,15 +299,19 @@ function portsOf(
         beginStream(ctx, channel, id, reader);
       }
       channel.waiting.clear();
+      noteLive(follower, topic, followerPorts());
     },
     deliver(topic, event) {
       const channel = channels.get(topic);
-      if (channel?.id === undefined) return;
+      if (channel?.id === undefined || hearEvent(follower, topic, event, followerPorts())) return;
       if (channel.unsent.length > unsentMax) channel.unsent = frameOf(missed);
       channel.latestId = nextId(state);
       addText(state, ctx, channel, `id: ${channel.latestId}\n${frameOf(event)}`);
     },
     refused(topic, why) {
+      for (const { owner } of (topic !== null && follower.get(topic)?.readers) || []) {
+        changeStreamsOf(state, ctx).end(owner, refusalAnswer(agent, why));
+      }
       for (const [id, reader] of channels.get(topic)?.waiting ?? []) {
         // Only a full agent is worth a retry, so other refusals are final for a reconnecting reader
         // too.
@@ -362,17 +382,6 @@ function turnAway(
 function unlistedAnswer(agent: AgentId): GatewayAnswer {
   const why = `the gateway's attr "list" does not name it. Ask for one key, by key=KEY`;
   return errorAnswer(403, `Cannot stream the events of all keys of ${quote(agent)}: ${why}`, true);
-}
-
-function lateAnswer(agent: AgentId): GatewayAnswer {
-  const why = "it is down or cut off";
-  const error = `${agent} has not answered the subscription in time: ${why}`;
-  return errorAnswer(503, error, true, { code: "timeout" });
-}
-
-function crowdedAnswer(agent: AgentId): GatewayAnswer {
-  const error = `Too many requests wait for ${agent}; try again later`;
-  return { ...errorAnswer(503, error, true, { code: "overloaded" }), headers: retryAfter };
 }
 
 function refusalAnswer(agent: AgentId, why: SubscriptionRefusal): GatewayAnswer {

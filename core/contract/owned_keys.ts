@@ -39,6 +39,11 @@ export const reservedKeyAdvice = (key: string): string =>
   `it has the entity ${JSON.stringify(key).replaceAll("\x7f", "\\u007f")}, but ${reservedKey}. ` +
   "First let code without rows copy that entity to another key, and delete it";
 
+/** The hidden collection with the latest changes of another: see ../host/collections/change_log.ts. */
+export const logNameOf = (collection: string): string => `_${collection}`;
+
+export const isLogName = (name: string): boolean => name.startsWith("_");
+
 export const headKeyOf = (owner: string): string => ownedPrefix + sortKeyOf(owner);
 
 export const purgeKeyOf = (owner: string): string => purgePrefix + sortKeyOf(owner);

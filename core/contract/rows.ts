@@ -19,6 +19,8 @@ export interface RowsDefinition {
   readonly sortable?: readonly SortableEntry[];
   /** The text of a row that a list can search. */
   search?(row: never): SearchText;
+  /** Whether clients can subscribe to its changes. Each entity then keeps the ids of its last 10,000; default false. */
+  readonly feed?: boolean;
   /**
    * The array in the state whose items become the rows of this collection, with the ids 1, 2, 3 and so on. `version` is
    * the first version of the agent that has the collection in place of that field.
@@ -79,7 +81,7 @@ export type RowsDefinitions = { readonly [name: string]: RowsDefinition };
 export type RowsOption<Schemas> = {
   readonly [Name in keyof Schemas]:
     & { readonly schema: Schemas[Name] }
-    & Pick<RowsDefinition, "upgrade">
+    & Pick<RowsDefinition, "feed" | "upgrade">
     & {
       index?(row: RowOfSchema<Schemas[Name]>): IndexedFields;
       search?(row: RowOfSchema<Schemas[Name]>): SearchText;

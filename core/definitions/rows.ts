@@ -18,6 +18,7 @@ const rowsOptions: OptionTable<RowsDefinition> = {
   index: true,
   sortable: true,
   search: true,
+  feed: true,
   from: true,
 };
 
@@ -41,6 +42,9 @@ export function validateRows(
     }
     if (!isSchema(fieldsOf(collection).schema)) {
       return `rows.${name} needs the schema of a row, as in ${name}: { schema: z.object({ text: z.string() }) }`;
+    }
+    if (typeof (collection.feed ?? false) !== "boolean") {
+      return `rows.${name}: feed is not true or false`;
     }
     const problem = validateOptions(collection, rowsOptions) ?? validateRowIndex(collection) ??
       validateFrom(definition, name) ??

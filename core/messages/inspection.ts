@@ -14,11 +14,13 @@ import { type Filter, type Ordering, validateQuery } from "./list_query.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
 import type { RowId } from "../contract/rows.ts";
+import type { ChangesQuery, ChangesResult } from "./changes.ts";
 
-/** Whether each is a request or a query. All but the first two need the right to control. */
+/** Whether each is a request or a query. All but the first three need the right to control. */
 export const inspections = {
   "ovid.list": "query",
   "ovid.count": "query",
+  "ovid.changes": "query",
   "ovid.entities": "query",
   "ovid.entity": "query",
   "ovid.failing": "query",
@@ -36,7 +38,8 @@ export const isInspection = (type: string): type is InspectionType =>
 /** Whether a question is for a list or a count, which an agent may ask too. */
 export const isListing = (type: string): boolean => type === "ovid.list" || type === "ovid.count";
 
-export const needsControl = (type: string): boolean => !isListing(type) && isInspection(type);
+export const needsControl = (type: string): boolean =>
+  isInspection(type) && !isListing(type) && type !== "ovid.changes";
 
 /** How many items a page has by default, and at most. */
 export const pageLimits = { usual: 100, most: 1000 } as const;
@@ -89,7 +92,10 @@ export interface Inspections {
     readonly mayPack?: boolean;
     /** Asks for answers without their type and tags, as HTTP shows them. Release 0.7.0 ignores it. */
     readonly bareAnswers?: boolean;
+    /** Asks for {@linkcode Page.cursor}. */
+    readonly wantsCursor?: boolean;
   };
+  "ovid.changes": ChangesQuery;
   "ovid.count": Filter & {
     /** A field whose values are each counted. */
     readonly by?: string | undefined;
@@ -146,6 +152,7 @@ export interface Inspections {
 /** The fields of each result. A page may be short, or empty, though it has a `next`: each step of a host is bounded. */
 export interface Results {
   "ovid.list": Page<ItemAnswer & { readonly key: string; readonly index: IndexedFields }>;
+  "ovid.changes": ChangesResult;
   /** What was counted since the question's `resume`. If the shards have changed, the count is restarted instead. */
   "ovid.count": {
     readonly count: number;
@@ -245,6 +252,8 @@ export const describeLimit = ({ option, value }: ActivityLimit): string =>
 export type Page<Item> = {
   readonly items: readonly Item[];
   readonly next?: string;
+  /** For the rows of some entities in a collection with `feed`: where a subscription goes on from. */
+  readonly cursor?: string;
   /** The JSON of the items, in their place. Hosts and proxies pass one string on much faster than many objects. */
   readonly packed?: string;
   /** How many items `packed` has. Set only if none has an `error`, and all have `bareAnswers`. */
@@ -502,9 +511,9 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
   if (isCorrection && typeof message.stamp !== "string") {
     return invalidAt("stamp", "expected that of a preview");
   }
-  const isOfEntity = type === "ovid.entity" || isCorrection;
+  const isOfEntity = type === "ovid.entity" || type === "ovid.changes" || isCorrection;
   const needed = isOfEntity ? "key" : type === "ovid.work" ? "work" : undefined;
-  const names = ["key", "work", "prefix", "name", "by", "sum", "stamp"];
+  const names = ["key", "work", "prefix", "name", "by", "sum", "stamp", "position"];
   const wrong = [...names, ...type === "ovid.entity" ? ["value"] : []]
     .find((field) =>
       typeof message[field] !== "string" && (message[field] !== undefined || field === needed)

@@ -228,6 +228,8 @@ export type RowOptions<R> = {
 export type RowList<Row = Record<string, unknown>> = {
   /** Each row with the key of its entity, and its id. */
   readonly rows: readonly ListedRow<Row>[];
+  /** On a first page with `key`, of a collection with `feed`: the `after` of a subscription that goes on from it. */
+  readonly cursor?: string | undefined;
   /** With `partial`: the entities that have a row which cannot be read; usually undefined. */
   readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */

@@ -10,6 +10,7 @@ import { ArrayRows, type HandlerRows } from "./array_rows.ts";
 import { arraysIn } from "../records/array_items.ts";
 import { sourceOf } from "../../data/view_source.ts";
 import { reservedKeyIn } from "../store/entity_cache.ts";
+import { announce, writeLogs } from "./step_changes.ts";
 
 /** The rows of the handler's entity. Work of a deleted entity gets empty ones, which are never stored. */
 export function rowsOfStep(step: Step): StepRows<HandlerRows> {
@@ -19,7 +20,7 @@ export function rowsOfStep(step: Step): StepRows<HandlerRows> {
     const rows = scope.isDetached
       ? new EntityRows(temporaryTable())
       : entityRowsOf(step, scope.key, sourceOf(scope.entity?.durable));
-    scope.rows = { rows, isMarked: rows.hasDead };
+    scope.rows = { rows, isMarked: rows.hasDead, logGrowth: 0 };
   }
   return scope.rows as StepRows<HandlerRows>;
 }
@@ -48,7 +49,12 @@ const tableOf = (step: Step, owner: string): OwnedTable =>
 /** Deletes all rows of the handler's entity. */
 export function deleteRows(step: Step): void {
   if (step.scope?.rows === undefined && !dataOf(step).hasOwned) return;
-  rowsOfStep(step).rows.deleteAll();
+  const own = rowsOfStep(step);
+  for (const [name, { feed }] of Object.entries(step.instance.definition.rows ?? {})) {
+    if (feed) announce(step, name);
+  }
+  own.changes = undefined;
+  own.rows.deleteAll();
   finishRows(step);
 }
 
@@ -56,6 +62,7 @@ export function deleteRows(step: Step): void {
 export function finishRows(step: Step): void {
   const { key = "", isDetached } = step.scope ?? {};
   const own = rowsOfStep(step);
+  writeLogs(step, own);
   own.rows.finish();
   if (isDetached || own.isMarked || !own.rows.hasDead) return;
   own.isMarked = true;

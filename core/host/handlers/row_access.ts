@@ -22,6 +22,8 @@ import { type EffectTracker, trackEffects } from "./effect_tracker.ts";
 import type { RowCodec } from "../../contract/definition.ts";
 import { type OptionTable, validateOptions } from "../../text/option_table.ts";
 import { checkIndexable } from "../index/row_check.ts";
+import { logging } from "../collections/step_changes.ts";
+import type { LoggedChange } from "../collections/change_log.ts";
 
 interface RowStep extends Step {
   readonly tracker: EffectTracker;
@@ -67,10 +69,16 @@ export class RowAccess implements RowCollection<Fields, unknown> {
 
   delete(which: RowId | RowRange): number {
     return this.#change("delete from", (rows) => {
-      if (isFields(which)) return rows.deleteRange(this.#name, rangeOf(which, rangeOptions));
-      const position = positionOf(which);
-      rows.touched.add(this.#name, which as RowId);
-      return Number(rows.delete(this.#name, position));
+      const target = isFields(which) ? rangeOf(which, rangeOptions) : positionOf(which);
+      if (typeof target === "string") rows.touched.add(this.#name, which as RowId);
+      let count = 0;
+      this.#logging(target, () => {
+        count = typeof target === "string"
+          ? Number(rows.delete(this.#name, target))
+          : rows.deleteRange(this.#name, target);
+        return count > 0;
+      });
+      return count;
     });
   }
 
@@ -138,8 +146,15 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     checkIndexable(step.instance.definition, this.#name, { key, id, text, before });
     // An empty update creates the entity, so that no row is without its owner.
     if (!isDetached && !dataOf(step).entities.has(key)) step.correct({});
-    rows.put(this.#name, id, text, before, position);
+    this.#logging(position, () => {
+      rows.put(this.#name, id, text, before, position);
+      return text !== before;
+    });
     rows.touched.add(this.#name, id, text);
+  }
+
+  #logging(change: LoggedChange, act: () => boolean): void {
+    logging(this.#step, rowsOfStep(this.#step), [this.#name, change], act);
   }
 
   #change<T>(act: string, change: (rows: HandlerRows) => T): T {

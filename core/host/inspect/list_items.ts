@@ -9,6 +9,7 @@ import { type Found, pageOf, placeLength } from "./pages.ts";
 import { type ListedAgent, listOptionsOf, ownRowFields } from "../../contract/rows.ts";
 import { ownValue } from "../../data/record.ts";
 import { literalFieldsOf } from "../../definitions/literal_fields.ts";
+import { cursorPartOf, joinCursor } from "../../messages/changes.ts";
 
 /** An entity of a page, or its JSON. An entity with an `error` is never JSON. */
 export type ListItem = EntitySummary | string;
@@ -43,7 +44,8 @@ export function listResultOf(
   agent: ListedAgent,
 ): Results["ovid.entities"] {
   const { items, ...cursor } = pageOf(found, question.orderBy);
-  const { unplaced = [] } = found;
+  const { unplaced = [], positions } = found;
+  const parts = positions?.map(([key, position]) => cursorPartOf(question.rows, key, position));
   const isPacked = question.mayPack && items.every((item) => typeof item === "string");
   const entities = isPacked && unplaced.length === 0 ? [] : items.map(entityOf);
   const lost = unplaced.filter(({ key }) => !entities.some((entity) => entity.key === key));
@@ -53,6 +55,7 @@ export function listResultOf(
     ...isPacked && { packed: `[${items.join()}]` },
     ...isPacked && question.bareAnswers && { bareCount: items.length },
     ...lost.length > 0 && { lost },
+    ...parts && { cursor: joinCursor(parts) },
   };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
   const { sortable, hasSearch } = listOptionsOf(agent, question.rows);

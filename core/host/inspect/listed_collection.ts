@@ -16,6 +16,8 @@ import { baseOf } from "../store/overlay.ts";
 import { filterOf } from "./conditions.ts";
 import { InspectionRefusal } from "./refusal.ts";
 import type { Seek } from "./seeks.ts";
+import { pureCall, withinLimit } from "../../contract/time_limit.ts";
+import { encodeData } from "../../data/data.ts";
 
 /** With more entities that wait for a purge, their heads are not read to tell whether that concerns a list. */
 const marksMax = 16;
@@ -53,6 +55,10 @@ export class ListedCollection {
     return this.#step.instance.definition.derived?.rowIndexes?.has(this.name) ?? false;
   }
 
+  get hasFeed(): boolean {
+    return this.#step.instance.definition.rows?.[this.name]?.feed === true;
+  }
+
   /** What a result depends on; undefined if any write may change it. */
   get reads(): ListReads | undefined {
     return this.owners && { fields: [], shown: this.owners, isOutOfBudget: false };
@@ -71,6 +77,17 @@ export class ListedCollection {
   /** @throws {Error} if the entity's head is damaged. */
   rowsOf(owner: string): EntityRows {
     return this.#rows.getOrInsertComputed(owner, () => storedRowsOf(this.#step, owner));
+  }
+
+  /**
+   * A row as a message has it, given its stored text.
+   *
+   * @throws {Error} if the row cannot be upgraded, or does not fit the schema.
+   */
+  jsonOf(owner: string, text: string): string {
+    const { codec } = this;
+    return codec.shownAsStored(text) ??
+      withinLimit(codec.code, pureCall("upgrade", owner), () => encodeData(codec.decode(text)));
   }
 
   /** Whether the index may have wanted rows that are deleted, and wait for their purge. */

@@ -25,6 +25,8 @@ export type Found<Item> = {
   readonly problems?: readonly string[] | undefined;
   /** The entities that may belong in the list, but whose fields are unknown; see unplaced.ts. */
   readonly unplaced?: readonly FailedEntity[];
+  /** In a first page of rows: where each of their entities' changes stood. */
+  readonly positions?: readonly (readonly [key: string, position: string])[] | undefined;
 };
 
 /**

@@ -2,7 +2,6 @@
 
 import { ownerOf } from "../../contract/owned_keys.ts";
 import type { RowId } from "../../contract/rows.ts";
-import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import { readJson } from "../../data/json.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
 import { assert, messageOf } from "../../error.ts";
@@ -18,7 +17,8 @@ import { scanOf } from "./matches.ts";
 import { type Found, mergeFound, sharedProblems, streamItems } from "./pages.ts";
 import type { FoundRow, RowRanges } from "./row_ranges.ts";
 import { findUnplaced } from "./unplaced.ts";
-import { encodeData } from "../../data/data.ts";
+import { positionsOf } from "./changes.ts";
+import { mergePositions } from "../../messages/changes.ts";
 
 export interface RowList {
   readonly collection: ListedCollection;
@@ -37,9 +37,12 @@ export function listRows(step: Step, list: RowList): ListPart {
   const itemOf = itemMakerOf(step, list);
   const shorten = (item: ListItem): ListItem =>
     withinLimits(item, typeof item === "string" ? readJson(item) as EntitySummary : item, question);
-  const { found, isOutOfBudget } = ranges === undefined
+  const { found: page, isOutOfBudget } = ranges === undefined
     ? findInIndex(step, list, itemOf, shorten)
     : mergeFound(earlier, ranges.items(from, limit), { limit, complete: itemOf, shorten });
+  const own = question.wantsCursor ? positionsOf(list.collection) : undefined;
+  const positions = mergePositions(earlier?.positions, own);
+  const found = positions === undefined ? page : { ...page, positions };
   const hasFailed = found.unplaced !== undefined || (found.problems?.length ?? 0) > 0 ||
     found.items.some(([, item]) => typeof item !== "string" && item.error !== undefined);
   return reads === undefined || hasFailed
@@ -78,7 +81,7 @@ function findInIndex(
 
 /** Returns a function that makes the item of a page. A row that cannot be read fails alone. */
 function itemMakerOf(step: Step, list: RowList): (row: FoundRow) => ListItem {
-  const { collection: { name, codec }, question: { onlyKeys }, wantsTexts } = list;
+  const { collection, collection: { name }, question: { onlyKeys }, wantsTexts } = list;
   const { rows } = dataOf(step);
   /** The last owner. Its rows often follow one another. */
   let last = { start: "\0", key: "", json: "" };
@@ -95,9 +98,7 @@ function itemMakerOf(step: Step, list: RowList): (row: FoundRow) => ListItem {
     try {
       const text = known ?? rows.get("entity", rowKey);
       assert(text !== undefined, "a listed row exists");
-      const row = codec.shownAsStored(text) ??
-        withinLimit(codec.code, pureCall("upgrade", key), () => encodeData(codec.decode(text)));
-      const item = `{"key":${json},"id":${id},"row":${row}}`;
+      const item = `{"key":${json},"id":${id},"row":${collection.jsonOf(key, text)}}`;
       return wantsTexts ? item : readJson(item) as EntitySummary;
     } catch (error) {
       if (isStoreError(error) && !isLostRow(error)) throw error;

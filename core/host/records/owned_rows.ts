@@ -1,7 +1,13 @@
 // Reads the rows of all entities from a store in the order of their keys, for a dump, a check or an upgrade.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
-import { headKeyOf, itemsKeyOf, ownedPrefix, ownerOf } from "../../contract/owned_keys.ts";
+import {
+  headKeyOf,
+  isLogName,
+  itemsKeyOf,
+  ownedPrefix,
+  ownerOf,
+} from "../../contract/owned_keys.ts";
 import type { RowId } from "../../contract/rows.ts";
 import { sortKeyOf, valueOfSortKey } from "../../data/sort_key.ts";
 import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
@@ -42,7 +48,7 @@ export class OwnedRowFinder {
     const headKey = key.slice(0, end);
     const own = key.slice(end);
     const parts = parseOwnKey(own);
-    if (parts === undefined || parts.isSegment) return undefined;
+    if (parts === undefined || parts.isSegment || isLogName(parts.name)) return undefined;
     const { name: collection, position } = parts;
     if (this.#head?.key !== headKey) {
       this.#head = { key: headKey, head: parseHead(this.#source.rowOf(headKey)) };

@@ -32,6 +32,7 @@ import { workTimers } from "../work/pending.ts";
 import { sendEvent } from "../subscriber_table.ts";
 import type { Handler } from "../step.ts";
 import type { Json } from "../../data/data.ts";
+import { changedType } from "../../messages/changes.ts";
 
 const noEvents: readonly never[] = [];
 
@@ -319,7 +320,7 @@ export class Dispatcher {
     try {
       context.verify(handler(instance.state, arg1, arg2));
       for (const event of context.published ?? noEvents) {
-        published?.(event);
+        if (event.event.type !== changedType) published?.(event);
         sendEvent(context, event);
       }
       if (instance.stopping) {

@@ -41,6 +41,8 @@ export interface StoreLimits {
   readonly scanned?: number;
   /** Overrides the usual sizes for the rows that entities own. */
   readonly rowSizes?: RowSizes;
+  /** Overrides the usual sizes of the logs of their changes. */
+  readonly logSizes?: LogSizes;
 }
 
 /** @internal */
@@ -93,3 +95,9 @@ export const storeRules: StoreRules = {
   positionAfterScan: (_before, scanned) => scanned,
   resumeAt: (key) => key,
 };
+
+/** How many changes a chunk of a collection's log has at most, and how many chunks are kept. */
+export interface LogSizes {
+  readonly chunk: number;
+  readonly chunks: number;
+}

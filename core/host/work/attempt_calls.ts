@@ -9,19 +9,17 @@ import { keepShared } from "../../data/sharing.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
 import { attemptTimer, onAttemptEnd, onAttemptInterrupted, onAttemptStart } from "./activities.ts";
-import type { Published } from "../subscriber_table.ts";
 import type { Step } from "../step.ts";
 import { ledgerOf } from "../records/ledger.ts";
 import { findWork, isDetached, traceOfWork } from "./work.ts";
 import { outgoing } from "../unknown_fields.ts";
+import { emittedLogOf } from "./emitted_log.ts";
 
 /** The fields of an emitted event that are in no schema. */
 const eventFields: readonly string[] = ["type", "ovid.attempt"];
 
-type CallStep = Step & { published: Published[] | undefined };
-
 /** Handles every event that the driver reports about an activity's attempt. */
-export function takeAttemptEvent(_state: object, event: ActivityEvent, step: CallStep): unknown {
+export function takeAttemptEvent(_state: object, event: ActivityEvent, step: Step): unknown {
   if (event.type === "call") return onCall(step, event);
   if (event.type !== "timed" && event.type !== "started" && event.type !== "interrupted") {
     return onAttemptEnd(step, event);
@@ -32,7 +30,7 @@ export function takeAttemptEvent(_state: object, event: ActivityEvent, step: Cal
   else step.disarmTimer(attemptTimer, event.id);
 }
 
-function onCall(step: CallStep, { id, run, number, events, wantsState }: ActivityCall): void {
+function onCall(step: Step, { id, run, number, events, wantsState }: ActivityCall): void {
   const reply = { type: "reply", id, number } as const;
   try {
     const work = step.attempts.get(id) === run ? findWork(step, id) : undefined;
@@ -43,6 +41,9 @@ function onCall(step: CallStep, { id, run, number, events, wantsState }: Activit
     const key = work.origin.entity;
     step.published = events.map((event) => outgoing(step.instance.definition, event, eventFields))
       .map((event) => key === undefined ? { event } : { key, event });
+    for (const { key, event } of step.published) {
+      if (key !== undefined) emittedLogOf(step).add(key, { id, run }, event, step);
+    }
     step.commandActivity(
       wantsState ? { ...reply, state: encodeState(step.instance, id, key) } : reply,
     );

@@ -1,0 +1,137 @@
+// The latest changes of a collection with `feed`, so that a reader can go on from a position. The log has only ids: a reader
+// gets each row as it is now, so deleted text survives nowhere. It is a hidden collection of the same entity, whose rows are
+// chunks of changes. So it is committed, copied, moved and deleted with the rows.
+//
+// A restore makes the log shorter, and later changes then take the same places. So each chunk has a mark, and each start of
+// the agent begins a new chunk. A log that has a position's chunk with its mark has the same changes up to there.
+
+import { logNameOf } from "../../contract/owned_keys.ts";
+import { readJson } from "../../data/json.ts";
+import { sortKeyOf } from "../../data/sort_key.ts";
+import type { Position } from "../../messages/changes.ts";
+import type { Interval } from "../../store_index.ts";
+import type { HandlerRows } from "./array_rows.ts";
+import type { LogSizes } from "../store/rules.ts";
+
+/** The position of a row that was written or deleted, or a deleted range of positions. */
+export type LoggedChange = string | Interval;
+
+/** Each step writes the last chunk again, so a chunk is short. */
+export const usualLogSizes: LogSizes = { chunk: 16, chunks: 640 };
+
+interface Chunk {
+  readonly mark: string;
+  /** In the first chunk: the mark of the rows before it. */
+  readonly before?: string;
+  readonly changes: LoggedChange[];
+}
+
+/** A place after `count` changes of a chunk. Chunk 0 stands for the rows from before the log. */
+export interface LogPlace {
+  readonly chunk: number;
+  readonly count: number;
+  readonly mark: string;
+}
+
+const formatPlace = ({ chunk, count, mark }: LogPlace): string => `${chunk}.${count}.${mark}`;
+
+export class ChangeLog {
+  readonly #rows: HandlerRows;
+  readonly #collection: string;
+  readonly #name: string;
+  readonly #chunks = new Map<number, Chunk | undefined>();
+
+  constructor(rows: HandlerRows, collection: string) {
+    this.#rows = rows;
+    this.#collection = collection;
+    this.#name = logNameOf(collection);
+  }
+
+  /** The place after the last change. */
+  get end(): LogPlace {
+    const chunk = this.#rows.lastId(this.#name);
+    const { mark = this.markOfRows, changes = [] } = this.#chunkAt(chunk) ?? {};
+    return { chunk, count: changes.length, mark };
+  }
+
+  /** Tells apart the rows that a collection may have before its log begins, or after its log was dropped. */
+  get markOfRows(): string {
+    return `${this.#rows.count(this.#collection)}-${this.#rows.lastId(this.#collection)}`;
+  }
+
+  /**
+   * The position of a reader that has had the changes up to `place`. It names the end of the log too, since the reader has
+   * the rows as they are now.
+   */
+  positionAt(place: LogPlace): Position {
+    const { end } = this;
+    const isEnd = place.chunk === end.chunk && place.count === end.count;
+    return isEnd ? formatPlace(end) : `${formatPlace(end)}.${place.chunk}.${place.count}`;
+  }
+
+  /** Where a reader goes on; undefined if the log has lost some of its changes, or has other ones. */
+  placeOf(position: Position): Omit<LogPlace, "mark"> | undefined {
+    const [, chunk, count, mark, ownChunk = chunk, ownCount = count] =
+      /^(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
+    if (mark === undefined) return undefined;
+    const place = { chunk: Number(ownChunk), count: Number(ownCount) };
+    const isKept = place.chunk === Number(chunk) || this.#chunkAt(place.chunk || 1) !== undefined;
+    const isKnown = this.#has({ chunk: Number(chunk), count: Number(count), mark });
+    return isKept && isKnown ? place : undefined;
+  }
+
+  /** The changes after a place, each with the place after it. */
+  *after(start: Omit<LogPlace, "mark">): Generator<readonly [LoggedChange, LogPlace], void> {
+    for (let chunk = start.chunk; chunk <= this.#rows.lastId(this.#name); chunk++) {
+      const { mark = "", changes = [] } = this.#chunkAt(chunk) ?? {};
+      for (let at = chunk === start.chunk ? start.count : 0; at < changes.length; at++) {
+        yield [changes[at] ?? "", { chunk, count: at + 1, mark }];
+      }
+    }
+  }
+
+  /**
+   * Adds the changes of a step.
+   *
+   * @param before What {@linkcode markOfRows} was before them.
+   * @param marks `start` differs for each start of the agent, and `step` for each of its steps.
+   */
+  append(
+    changes: readonly LoggedChange[],
+    before: string,
+    marks: { readonly start: string; readonly step: string },
+    sizes: LogSizes,
+  ): void {
+    let id = this.#rows.lastId(this.#name);
+    const last = this.#chunkAt(id);
+    let chunk = last?.mark.startsWith(`${marks.start}-`) ? last : undefined;
+    let stored = chunk && JSON.stringify(chunk);
+    for (let at = 0; at < changes.length;) {
+      if (chunk === undefined || chunk.changes.length >= sizes.chunk) {
+        const isFirst = last === undefined && at === 0;
+        id++;
+        chunk = { mark: `${marks.start}-${marks.step}`, ...isFirst && { before }, changes: [] };
+        stored = undefined;
+        if (id > sizes.chunks) this.#rows.delete(this.#name, sortKeyOf(id - sizes.chunks));
+      }
+      const added = changes.slice(at, at + sizes.chunk - chunk.changes.length);
+      chunk.changes.push(...added);
+      at += added.length;
+      this.#rows.put(this.#name, id, JSON.stringify(chunk), stored);
+    }
+  }
+
+  #has({ chunk, count, mark }: LogPlace): boolean {
+    const own = this.#chunkAt(chunk);
+    if (own !== undefined) return own.mark === mark && count <= own.changes.length;
+    const isLast = chunk === this.#rows.lastId(this.#name);
+    return mark === (isLast ? this.markOfRows : this.#chunkAt(chunk + 1)?.before);
+  }
+
+  #chunkAt(id: number): Chunk | undefined {
+    return this.#chunks.getOrInsertComputed(id, () => {
+      const text = id === 0 ? undefined : this.#rows.get(this.#name, sortKeyOf(id));
+      return text === undefined ? undefined : readJson(text) as Chunk;
+    });
+  }
+}

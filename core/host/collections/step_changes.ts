@@ -1,0 +1,62 @@
+// Collects what a step changes in the collections with `feed`. At its end, they go to their logs, and subscribers are told.
+
+import { changedType } from "../../messages/changes.ts";
+import { dataOf, type Step, type StepRows, volatilePart } from "../step.ts";
+import { baseOf } from "../store/overlay.ts";
+import type { HandlerRows } from "./array_rows.ts";
+import { ChangeLog, type LoggedChange, usualLogSizes } from "./change_log.ts";
+import { logNameOf } from "../../contract/owned_keys.ts";
+import { allPositions } from "./entity_rows.ts";
+
+/** Differs for each start of an agent. */
+export const startMarkOf = (step: Step): string =>
+  volatilePart(step, "ovid.start", () => Math.floor(Math.abs(step.wallNow)).toString(36));
+
+/**
+ * Runs a change of a collection, and notes it for the log.
+ *
+ * @param act Returns whether it has changed any row.
+ */
+export function logging(
+  { instance: { definition } }: Step,
+  own: StepRows<HandlerRows>,
+  [collection, change]: readonly [collection: string, change: LoggedChange],
+  act: () => boolean,
+): void {
+  if (!definition.rows?.[collection]?.feed) {
+    if (act() && own.rows.count(logNameOf(collection)) > 0) dropLog(own.rows, collection);
+    return;
+  }
+  const known = own.changes?.get(collection);
+  const before = known?.before ?? new ChangeLog(own.rows, collection).markOfRows;
+  if (!act()) return;
+  const { all } = known ?? (own.changes ??= new Map()).getOrInsert(collection, { before, all: [] });
+  if (all.at(-1) !== change) all.push(change);
+}
+
+/** Deletes the log that earlier code has kept, since the rows now change without it. Its readers then learn of the gap. */
+function dropLog(rows: HandlerRows, collection: string): void {
+  rows.deleteRange(logNameOf(collection), allPositions);
+}
+
+/** Writes the changes so far to their logs. */
+export function writeLogs(step: Step, own: StepRows<HandlerRows>): void {
+  const { rows, rows: { growth }, changes } = own;
+  if (changes === undefined) return;
+  const data = dataOf(step);
+  own.changes = undefined;
+  for (const [collection, { before, all }] of changes) {
+    const log = new ChangeLog(rows, collection);
+    const marks = { start: startMarkOf(step), step: data.position.toString(36) };
+    log.append(all, before, marks, baseOf(data).options.limits.logSizes ?? usualLogSizes);
+    announce(step, collection);
+  }
+  own.logGrowth += rows.growth - growth;
+}
+
+/** Tells the entity's subscribers, once the step is committed, that a collection has changed. */
+export function announce(step: Step, collection: string): void {
+  const { key, isDetached } = step.scope ?? {};
+  if (key === undefined || isDetached) return;
+  (step.published ??= []).push({ key, event: { type: changedType, rows: collection } });
+}

@@ -1,0 +1,149 @@
+// Readers of a collection's changes, compared with the rows themselves. agents/gateway/change_streams_test.ts has the
+// subscriptions around them.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { applyChange, drawActs, notesOf } from "../../../tests/rigs/fed_rows.ts";
+import { Accounts } from "../../../tests/rigs/stored.ts";
+import { positionsIn } from "../../messages/changes.ts";
+import { pick, randomInteger, seededRandom } from "../../random.ts";
+import { ChangeLog } from "../collections/change_log.ts";
+import { canarySeeds } from "../../../tests/rigs/canary_seeds.ts";
+
+const limits = {
+  logSizes: { chunk: 3, chunks: 8 },
+  rowSizes: { deleted: 2, segment: 4, purged: 3 },
+};
+
+const act = (agent, ...acts) => agent.act("a", ...acts.map((each) => JSON.stringify(each)));
+
+const changesAfter = (agent, position) =>
+  agent.inspect("changes", { key: "a", rows: "notes", position });
+
+/** The rows of the entity, and the position of that page. */
+function load(agent) {
+  const { items, cursor } = agent.inspect("list", {
+    rows: "notes",
+    where: { key: "a" },
+    limit: 1000,
+    wantsCursor: true,
+  });
+  const copy = new Map(items.map(({ id, row }) => [id, row]));
+  return { copy, position: positionsIn(cursor, "notes", ["a"]).get("a") };
+}
+
+/** Returns how often readers were told of a gap, and how many changes they got. */
+function runTrial(seed: number) {
+  const random = seededRandom(BigInt(seed));
+  const agent = new Accounts(notesOf(), limits);
+  const readers = [0, 1, 2].map(() => load(agent));
+  const seen = { missed: 0, changes: 0 };
+  let backup = [];
+  /** Reads up to so many changes. Returns whether that was all. */
+  const read = (reader, most): boolean => {
+    const { changes, hasMore } = changesAfter(agent, reader.position);
+    for (const [position, change] of changes.slice(0, most)) {
+      reader.position = position;
+      seen[change.type === "ovid.missed" ? "missed" : "changes"]++;
+      if (change.type === "ovid.missed") reader.copy = load(agent).copy;
+      else applyChange(reader.copy, change);
+    }
+    return changes.length <= most && !hasMore;
+  };
+  for (let step = 0; step < 150; step++) {
+    agent.advance(1);
+    const move = random();
+    if (move < 0.55) act(agent, ...drawActs(random));
+    else if (move < 0.58) agent.restart();
+    else if (move < 0.63) backup = [...agent.image.records];
+    else if (move < 0.66) {
+      agent.image = { records: [...backup] };
+      agent.restart();
+    } else {
+      const reader = pick(random, readers);
+      if (read(reader, randomInteger(random, 1, 12))) assertEquals(reader.copy, load(agent).copy);
+    }
+  }
+  return seen;
+}
+
+Deno.test("a reader that has all changes has the stored rows, through throws, restarts and restores", () => {
+  for (let seed = 1; seed <= 12; seed++) {
+    const { missed, changes } = runTrial(seed);
+    assert(changes > 3 * missed, `seed ${seed}: ${changes} changes, ${missed} gaps`);
+  }
+});
+
+const bugs = {
+  "a position that ignores the marks of the log": {
+    recorded: 1,
+    placeOf(position) {
+      const [chunk, count, , ...own] = position.split(".");
+      return { chunk: Number(own[0] ?? chunk), count: Number(own[1] ?? count) };
+    },
+  },
+  "a position without the end of the log": {
+    recorded: 46,
+    positionAt: ({ chunk, count, mark }) => `${chunk}.${count}.${mark}`,
+  },
+};
+
+for (const [name, { recorded, ...methods }] of Object.entries(bugs)) {
+  Deno.test(`canary: the comparison notices ${name}`, () => {
+    const { placeOf, positionAt } = ChangeLog.prototype;
+    Object.assign(ChangeLog.prototype, methods);
+    try {
+      for (const seed of canarySeeds(recorded, 200)) runTrial(Number(seed));
+    } catch (error) {
+      return assertMatch(error.message, /Values are not equal/);
+    } finally {
+      Object.assign(ChangeLog.prototype, { placeOf, positionAt });
+    }
+    assert(false, "nothing was noticed");
+  });
+}
+
+Deno.test("a reader gets a row once however often it has changed, and no deleted text", () => {
+  const agent = new Accounts(notesOf());
+  const { position } = load(agent);
+  for (const text of ["secret", "edited"]) act(agent, ["put", 1, text], ["put", "b", text]);
+  act(agent, ["delete", "b"], ["delete", { gt: 5, lte: "a" }], ["put", 7, "x"], ["delete", {
+    gt: 5,
+  }]);
+  assertEquals(changesAfter(agent, position).changes.map(([, change]) => change), [
+    { type: "row", id: 1, row: { text: "edited" } },
+    { type: "deleted", id: "b" },
+    { type: "deleted", id: 7 },
+    { type: "deletedRange", range: { gt: 5 } },
+  ]);
+});
+
+Deno.test("a position that is too old, or from before a time without the feed, is a gap", () => {
+  const agent = new Accounts(notesOf(), limits);
+  const typesAfter = ({ position }) =>
+    changesAfter(agent, position).changes.map(([, { type }]) => type).join();
+  const blank = load(agent);
+  for (let count = 0; count < 30; count++) act(agent, ["add", "x"]);
+  const late = load(agent);
+  assertEquals([typesAfter(blank), typesAfter(late)], ["ovid.missed", ""]);
+  agent.restart(notesOf({ feed: false }));
+  assertMatch(changesAfter(agent, late.position).why, /notes has no feed/);
+  act(agent, ["put", 1, "unseen"]);
+  agent.restart(notesOf());
+  const fresh = load(agent);
+  act(agent, ["add", "x"]);
+  assertEquals([typesAfter(late), typesAfter(fresh)], ["ovid.missed", "row"]);
+  assertEquals(typesAfter({ position: "nonsense" }), "ovid.missed");
+});
+
+Deno.test("large rows come a few at a time", () => {
+  const agent = new Accounts(notesOf());
+  let { position } = load(agent);
+  for (let count = 0; count < 4; count++) act(agent, ["add", "x".repeat(300_000)]);
+  const counts = [];
+  for (let hasMore = true; hasMore;) {
+    const result = changesAfter(agent, position);
+    ({ position, hasMore } = result);
+    counts.push(result.changes.length);
+  }
+  assertEquals(counts, [1, 1, 1, 1]);
+});

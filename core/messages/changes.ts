@@ -1,0 +1,96 @@
+// How a subscription that can be resumed gets its changes: those of an entity's rows, or what its activities emit.
+// ../host/inspect/changes.ts is the agent's side, and follower.ts the other one.
+//
+//   follower                          agent, or the entity's shard
+//       <-------------  ovid.changed  an event (events.ts) that only says that there is something to fetch
+//       ovid.changes  ------------->  a query: what has changed after this position?
+//       <-------------  ovid.result   the changes, each with the position after it
+//
+// So a live reader and one that catches up take the same path, and a lost event only costs time.
+
+import type { AnyMessage } from "../contract/agent.ts";
+import type { RowId, RowRange } from "../contract/rows.ts";
+import type { Json } from "../data/data.ts";
+import { digestOf } from "../data/digest.ts";
+
+export const changedType = "ovid.changed";
+
+export const changeLimits = {
+  /** The keys of one subscription. Each cursor has a position for each. */
+  keys: 100,
+  /** The characters of a position. */
+  positionLength: 200,
+} as const;
+
+/** A place in the changes of one entity. Only its host can read it. It has only digits, small letters, `.` and `-`. */
+export type Position = string;
+
+/** A position that no host accepts, so that its reader is told of a gap. */
+export const lostPosition: Position = "-";
+
+/** The position of a collection that has never had a row. An entity's other shards give it too. */
+export const blankPosition: Position = "0.0.0-0";
+
+export type ChangesQuery = {
+  readonly key: string;
+  /** The collection; undefined for what the entity's activities emit. */
+  readonly rows?: string | undefined;
+  /** Without it, the result has only a position to begin at. */
+  readonly position?: Position | undefined;
+};
+
+/** A row as it is now, written as in a snapshot; rows that are gone; an emitted event; or word of a gap. */
+export type Change =
+  | { readonly type: "row"; readonly id: RowId; readonly row: Json }
+  | { readonly type: "deleted"; readonly id: RowId }
+  | { readonly type: "deletedRange"; readonly range: RowRange }
+  | { readonly type: "emitted"; readonly event: AnyMessage }
+  | { readonly type: "ovid.missed" };
+
+export type ChangesResult = {
+  readonly changes: readonly (readonly [after: Position, change: Change])[];
+  /** Where to go on. */
+  readonly position: Position;
+  readonly hasMore?: true;
+};
+
+/** What a reader has of a change: whose it is, and the cursor to resume after it. */
+export type Placed = {
+  /** The key of the entity. */
+  readonly key: string;
+  /** The `after` of a subscription that goes on behind this event. */
+  readonly cursor: string;
+};
+
+const labelOf = (rows: string | undefined, key: string): string =>
+  digestOf([rows ?? "", key]).toString(36);
+
+/** One key's part of a cursor. */
+export const cursorPartOf = (rows: string | undefined, key: string, position: Position): string =>
+  `${labelOf(rows, key)}_${position}`;
+
+/** A cursor is safe in a URL, in a header and in a shell. */
+export const joinCursor = (parts: Iterable<string>): string => [...parts].join("~");
+
+/** The position of each key in a cursor. A key that it lacks gets {@linkcode lostPosition}. */
+export function positionsIn(
+  cursor: string,
+  rows: string | undefined,
+  keys: readonly string[],
+): Map<string, Position> {
+  const parts = cursor.matchAll(/(?:^|~)([\w-]+?)_([\da-z.-]+)(?=~|$)/g);
+  const known = new Map(
+    parts.filter(([, , position = ""]) => position.length <= changeLimits.positionLength)
+      .map(([, label, position]) => [label, position]),
+  );
+  return new Map(keys.map((key) => [key, known.get(labelOf(rows, key)) ?? lostPosition]));
+}
+
+/** Joins what two shards know of the same entities. */
+export function mergePositions(
+  a: readonly (readonly [key: string, Position])[] | undefined,
+  b: typeof a,
+): typeof a {
+  const others = new Map(b);
+  return a?.map(([key, own]) => [key, own === blankPosition ? others.get(key) ?? own : own]) ?? b;
+}
