@@ -46,6 +46,7 @@ const phrases: {
   ],
   storesDefaults: () => ["has defaults to store"],
   migratesArrays: () => ["has arrays to store as rows"],
+  indexesRows: (names) => [`builds the index of ${names}`],
   holdsWork: () => ["holds its activities"],
   holdsBackQuestionsOf: (agents) => [`holds back questions of ${agents} (too many are open)`],
   subscribers: asField("subscribers"),

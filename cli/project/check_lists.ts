@@ -11,6 +11,8 @@ export interface WaitingLists {
   readonly fields: readonly string[];
   /** How many entities are indexed before the lists are served. */
   readonly entityCount: number;
+  /** The collections of rows of which some lists wait too. */
+  readonly rows?: readonly string[];
 }
 
 /** What a start with this code finds; undefined if no list waits. Call it before any entity is compared. */
@@ -19,14 +21,21 @@ export function waitingListsOf({ stores: [data] }: AgentInstance): WaitingLists 
   const known = derived?.indexSource?.fields();
   // The rows of a removed field are deleted, but no list can ask for it.
   const fields = index && data?.index.waiting.filter((field) => known?.has(field) ?? true) || [];
-  return data && fields.length > 0 ? { fields, entityCount: data.entities.size } : undefined;
+  const rows = data?.collections.building.filter(({ index }) => index.waiting.length > 0)
+    .map(({ name }) => name) ?? [];
+  if (data === undefined || fields.length + rows.length === 0) return undefined;
+  return { fields, entityCount: data.entities.size, ...rows.length > 0 && { rows } };
 }
 
-export function describeWaiting({ fields, entityCount }: WaitingLists): string {
+export function describeWaiting({ fields, entityCount, rows = [] }: WaitingLists): string {
   const named = fields.filter((field) => field !== searchField);
   const lists = fields.includes(anyField) ? "all lists" : [
     named.length > 0 && `lists by ${printable(named.join(", "))}`,
     fields.includes(searchField) && "searches",
   ].filter(Boolean).join(" and ");
-  return `${lists} will wait for the index of ${plural(entityCount, "entity", "entities")}`;
+  return [
+    fields.length > 0 &&
+    `${lists} will wait for the index of ${plural(entityCount, "entity", "entities")}`,
+    rows.length > 0 && `lists of ${rows.join(", ")} will wait for the index of their rows`,
+  ].filter(Boolean).join(", and ");
 }

@@ -43,6 +43,7 @@ import { describeRow } from "../../core/host/records/owned_rows.ts";
 import { needsStep } from "../../core/contract/needs_step.ts";
 import { isEqual } from "../../core/data/equal.ts";
 import { versionOfRow } from "../../core/host/records/entity_row.ts";
+import { checkIndexable } from "../../core/host/index/row_check.ts";
 
 /**
  * The storage with which an agent can read its data in `journal`.
@@ -219,6 +220,8 @@ function tryOwnedRows(data: KeyedData, states: StoredStates, agent: string, tell
       const text = row.text();
       const codec = codecs?.get(row.collection);
       const decoded = codec?.decode(text);
+      const written = { key: row.owner, id: row.id, text, before: text };
+      checkIndexable(data.entities.code.definition, row.collection, written);
       const mayDiffer = codec && data.group && needsStep(codec.code, versionOfRow(text));
       if (mayDiffer && !isEqual(decoded, codec.decode(text))) {
         throw new Error(

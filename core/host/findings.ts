@@ -27,6 +27,8 @@ export type AgentFindings = ReplicaFindings & SweepFindings & {
   readonly storesDefaults?: true;
   /** Set while some entity may have an array that is to become rows. */
   readonly migratesArrays?: true;
+  /** The collections of rows whose index is being built. */
+  readonly indexesRows?: string;
   /** Set if a restore holds all its activities. */
   readonly holdsWork?: true;
   /** Why its store cannot be read or written. */
@@ -104,6 +106,7 @@ export const flatNames: { readonly [name in keyof AgentFindings]-?: string } = {
   toUpgrade: "toUpgrade",
   storesDefaults: "ovid.storesDefaults",
   migratesArrays: "ovid.migratesArrays",
+  indexesRows: "ovid.indexesRows",
   outdated: "outdated",
   unindexed: "unindexed",
   duplicate: "ovid.duplicate",

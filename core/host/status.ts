@@ -42,7 +42,8 @@ function findingsOfHost(step: EventStep): AgentFindings {
   const pending = pendingStatusOf(step);
   const runs = runsByStatus(step);
   const subscribers = countSubscribers(step);
-  const { sweep, index, damage, refusal } = data === undefined ? {} : baseOf(data);
+  const { sweep, index, collections, damage, refusal } = data === undefined ? {} : baseOf(data);
+  const building = collections?.building.map(({ name }) => name) ?? [];
   const heldBack = heldBackAgents(step);
   const storeFault = damage ?? refusal;
   return {
@@ -51,6 +52,7 @@ function findingsOfHost(step: EventStep): AgentFindings {
     ...step.instance.agenda?.backfill.hasMore && { storesDefaults: true },
     ...step.instance.agenda?.migration.isOpen && { migratesArrays: true },
     ...index?.isBuilding && definition.index && { indexed: index.count, indexing: index.waiting },
+    ...building.length > 0 && { indexesRows: building.join(", ") },
     // An executor has no ledger that could record a release. It reports for the agent that it runs.
     ...data && isHeldByRestore(step) && { holdsWork: true },
     ...storeFault !== undefined && { storeFault },

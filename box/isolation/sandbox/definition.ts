@@ -52,8 +52,7 @@ export function standIn(
     shape;
   const { searched, served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
   const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...last } = others;
-  const { "~recordsEdits": recordsEdits, "~hasApply": hasApply, "~hasRows": hasRows, ...verbatim } =
-    last;
+  const { "~recordsEdits": recordsEdits, "~hasApply": hasApply, "~rows": rows, ...verbatim } = last;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
@@ -83,7 +82,11 @@ export function standIn(
     ...declared && { activities: Object.fromEntries(declared) },
     ...calls && { calls: mapValues(calls, (requests) => ({ protocol: {}, requests })) },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
-    ...hasRows && { rows: {} },
+    ...rows && {
+      rows: mapValues(rows, ({ schema, searched, ...options }) => (
+        { ...options, schema: schemaOf(schema, () => []), ...searched && { search: () => "" } }
+      )),
+    },
     ...searched && { search: () => "" },
     ...stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(

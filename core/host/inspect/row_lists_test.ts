@@ -62,6 +62,7 @@ Deno.test("a new index of rows is built in the background, and no range waits fo
   agent.checkpoint();
   agent.restart();
   assertEquals([countOf(agent, ones), countOf(agent)], ["indexing", "indexing"]);
+  assertEquals(agent.status["ovid.indexesRows"], "messages");
   assertEquals(countOf(agent, { where: { key: "a", id: { gt: 100 } } }), 200);
   agent.act("a", "1");
   agent.advance(500);

@@ -35,6 +35,13 @@ export class CollectionIndexes {
     return new Map(this.#byName.entries().filter(([, { index }]) => index.isUsed));
   }
 
+  /** The collections whose index the code declares, and is still being built. */
+  get building(): CollectionData[] {
+    return this.#byName.values()
+      .filter(({ index, entities }) => index.isBuilding && entities.code.definition.index)
+      .toArray();
+  }
+
   /** The first collection whose sweep is not complete. */
   get unswept(): CollectionData | undefined {
     if (this.#owners.entities.isOutdated) return undefined;
