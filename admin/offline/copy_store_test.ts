@@ -10,7 +10,7 @@ import { headKeyOf } from "../../core/contract/owned_keys.ts";
 
 const name = "store-a.sqlite";
 const rows = [
-  ["meta", metaKey, encodeData({ ...blankMeta(1), name, entities: 1 })],
+  ["meta", metaKey, encodeData({ ...blankMeta(1), name, entities: 1, hasOwned: true })],
   ["entity", "a", "the value"],
   ["entity", headKeyOf("a"), "no entity"],
 ] as const;

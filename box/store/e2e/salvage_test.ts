@@ -100,11 +100,16 @@ for (const tree of ["sqlite_schema", "work", "work_checksums", "sqlite_autoindex
   });
 }
 
-Deno.test("a salvage does not count the keys that entities own as entities", async () => {
-  await using rig = filled(["entity", headKeyOf("k0"), "{}"]);
-  rig.zeroRoot("entity");
-  assertEquals(await rig.salvage(), []);
-  assertEquals(readMeta(rig.store, rig.store.name).entities, keys.length);
+Deno.test("a salvage counts a key with the owned prefix as an entity only if the store has no owned keys", async () => {
+  for (const [more, entities] of [[{ hasOwned: true }, keys.length], [{}, keys.length + 1]]) {
+    await using rig = filled(["entity", headKeyOf("k0"), "{}"]);
+    const meta = () => readMeta(rig.store, rig.store.name);
+    rig.store.commit([["meta", "state", encodeData({ ...meta(), ...more })]]);
+    rig.store.release();
+    rig.zeroRoot("entity");
+    assertEquals(await rig.salvage(), []);
+    assertEquals(meta().entities, entities);
+  }
 });
 
 Deno.test("a salvage loses nothing by one wrong copy of a key or a checksum", async () => {
