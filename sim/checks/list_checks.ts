@@ -1,5 +1,6 @@
 // Checks the result of a list or a count against samples of the agent's entities. An entity that
-// was not written during the query must appear as it was when the query began.
+// was not written during the query must appear as it was when the query began. Rows are
+// checked like entities: see row_samples.ts.
 //
 // A crash may undo a write that no client was told of, so the state after a restart is accepted
 // too.
@@ -19,6 +20,7 @@ import type { Filter, Ordering } from "../../core/messages/list_query.ts";
 import type { CountProgress } from "../../core/messages/list_steps.ts";
 import { compareListed, hasWords, type Listed, matches, projected, sumOf } from "./plain_list.ts";
 import type { LocatedAgent } from "./work_checks.ts";
+import { headKeyOf, isOwnedKey, ownerOf } from "../../core/contract/owned_keys.ts";
 
 /** The index fields that the entities of an agent or a shard had at one moment. */
 export interface IndexSample {
@@ -46,7 +48,7 @@ export interface OpenListQuery {
  * Placeholder for the fields of an entity whose `index` or `search` fails. Lists may still find that
  * entity by the fields that older code gave it.
  */
-const unindexed: IndexedFields = {};
+export const unindexed: IndexedFields = {};
 
 /** Whether the samples cannot tell if the query finds an entity. */
 const isUndecided = (key: string, { samples, query: { search } }: OpenListQuery): boolean =>
@@ -76,10 +78,15 @@ export function sampleOf(runner: LocatedAgent): IndexSample {
   return { runner, fields, texts };
 }
 
-/** What is wrong with a whole list; undefined if nothing is. */
+/**
+ * What is wrong with a whole list; undefined if nothing is.
+ *
+ * @param spared The keys that are not judged.
+ */
 export function validateList(
   reading: OpenListQuery,
   entities: readonly Listed[],
+  spared?: ReadonlySet<string>,
 ): string | undefined {
   const { query, records } = reading;
   const odd = entities.find((entity, at) => {
@@ -90,7 +97,7 @@ export function validateList(
   if (odd !== undefined) return `has ${quote(odd.key)} twice, or out of order`;
   const listed = Map.groupBy(entities, ({ key }) => key);
   for (const key of new Set([...listed.keys(), ...keysIn(reading)])) {
-    if (isUndecided(key, reading)) continue;
+    if (spared?.has(key) || isUndecided(key, reading)) continue;
     const allowed = statesOf(key, reading).map((fields) =>
       fields ? describe(projected(fields, query.fields)) : "nothing"
     );
@@ -104,6 +111,25 @@ export function validateList(
   }
   const stray = entities.find(({ index }) => !matches(index, query));
   return stray && `has ${quote(stray.index)} for ${quote(stray.key)}, expected nothing`;
+}
+
+/**
+ * As {@linkcode validateList}, for the keys that the rows of a list have in its samples. A page has no
+ * index fields of rows, so only the rows whose fields the samples tell are judged.
+ */
+export function validateRowList(
+  reading: OpenListQuery,
+  keys: readonly string[],
+): string | undefined {
+  const unsure = new Set(
+    keys.filter((key) =>
+      mayBeWritten(key, reading.records) || isUndecided(key, reading) ||
+      new Set(statesOf(key, reading).map((fields) => fields && describe(fields))).size !== 1
+    ),
+  );
+  const sure = keys.filter((key) => !unsure.has(key))
+    .map((key) => ({ key, index: statesOf(key, reading)[0] ?? {} }));
+  return validateList(reading, sure, unsure);
 }
 
 /** What is wrong with a whole count; undefined if nothing is. */
@@ -182,14 +208,16 @@ function statesOf(key: string, { samples, query }: OpenListQuery): (IndexedField
 
 function owns({ name, agent }: LocatedAgent, key: string): boolean {
   const { shard = 0, into = 1 } = shardIn(name, agent) ?? {};
-  return shardOf(key, into) === shard;
+  return shardOf(ownerOf(key), into) === shard;
 }
 
 /**
  * Whether a record may mention `key`. A replicated log escapes its records once more, so this looks
- * only for the key's longest suffix that needs no escapes.
+ * only for the key's longest suffix that needs no escapes. A row counts as written with any key that
+ * its entity owns, since a large deletion writes only the head.
  */
 function mayBeWritten(key: string, records: readonly string[]): boolean {
-  const [end = ""] = /[\w .:-]*$/.exec(key) ?? [];
+  const [end = ""] = /[\w .:-]*$/.exec(isOwnedKey(key) ? headKeyOf(ownerOf(key)) : key) ?? [];
+  if (isOwnedKey(key)) return records.some((record) => record.includes(end));
   return records.some((record) => record.includes(`${end}"`) || record.includes(`${end}\\`));
 }

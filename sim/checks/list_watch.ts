@@ -1,8 +1,8 @@
-// Lists, searches, counts and sums the entities of an agent with `index`, in small pages, during the faults and
-// after them. It draws its filters from the values that the entities have. list_checks.ts judges
-// the answers.
+// Lists, searches, counts and sums the entities of an agent with `index`, or the rows of one
+// collection, in small pages, during the faults and after them. It draws its filters from the values
+// that they have. list_checks.ts judges the answers.
 
-import { sortableFieldsOf } from "../../core/contract/sortable.ts";
+import { listOptionsOf, type RowId } from "../../core/contract/rows.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -17,12 +17,14 @@ import {
   sampleOf,
   validateCount,
   validateList,
+  validateRowList,
   validateUnique,
 } from "./list_checks.ts";
 import { asciiWordsOf, type Listed } from "./plain_list.ts";
 import { StateChanges } from "./state_changes.ts";
 import type { LocatedAgent } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
+import { sampleKeyOf, sampleRows } from "./row_samples.ts";
 
 /** The longest pause between two lists. */
 const pauseMsMax = 800;
@@ -30,11 +32,15 @@ const pauseMsMax = 800;
 const fieldsIn = (samples: readonly IndexSample[]): IndexedFields[] =>
   samples.flatMap(({ fields }) => [...fields.values()]);
 
+const lacksIndex = ([sample]: readonly IndexSample[], rows: string | undefined): boolean =>
+  rows !== undefined && !sample?.runner.definition.derived?.rowIndexes?.has(rows);
+
 function uncommittedKeysOf({ host, isCommitted }: LocatedAgent): string[] {
   if (host === undefined || isCommitted) return [];
-  return host.agents.flatMap((
-    id,
-  ) => [...host.instanceOf(id)?.data?.entities.changedStates.keys() ?? []]);
+  return host.agents.flatMap((id) => {
+    const data = host.instanceOf(id)?.data;
+    return data ? [...data.entities.changedStates.keys(), ...data.rows.changedKeys("entity")] : [];
+  });
 }
 
 /** Draws a condition on a field from the values of one entity, and of another. */
@@ -67,10 +73,15 @@ function drawSearch(random: Random, samples: readonly IndexSample[]): string | u
 }
 
 /** Draws a query: a filter by some fields of one entity, and often words, orders or `fields`. */
-function drawQuery(random: Random, samples: readonly IndexSample[]): OpenListQuery["query"] {
+function drawQuery(
+  random: Random,
+  samples: readonly IndexSample[],
+  rows: string | undefined,
+): OpenListQuery["query"] {
   const all = fieldsIn(samples);
-  const sortable = sortableFieldsOf(samples[0]?.runner.definition ?? {});
+  const { sortable } = listOptionsOf(samples[0]?.runner.definition ?? {}, rows);
   const own = pick(random, all) ?? {};
+  if (lacksIndex(samples, rows)) return { rows, ...drawRange(random, own) };
   const names = Object.keys(own).filter((field) => own[field] !== undefined);
   const where: Record<string, IndexValue | Operators> = {};
   for (const field of names.filter(() => random() < 0.5)) {
@@ -88,12 +99,25 @@ function drawQuery(random: Random, samples: readonly IndexSample[]): OpenListQue
     where,
     ...search !== undefined && { search },
     ...Object.keys(orderBy).length > 0 && { orderBy },
-    ...random() < 0.25 && { fields },
+    ...rows === undefined ? random() < 0.25 && { fields } : { rows },
+  };
+}
+
+/** Draws a query that needs no index: for all rows, or for some ids of one row's entity. */
+function drawRange(random: Random, row: IndexedFields): OpenListQuery["query"] {
+  const [key] = valuesOf(row, "key");
+  if (key === undefined || random() < 0.3) return { where: {} };
+  const id = random() < 0.5 && drawCondition(random, valuesOf(row, "id"), [], true);
+  return {
+    where: { key, ...id !== false && { id } },
+    orderBy: { id: random() < 0.5 ? "asc" : "desc" },
   };
 }
 
 export class ListWatch {
   readonly agent: string;
+  /** The collection whose rows are listed; undefined for the entities. */
+  readonly #rows: string | undefined;
   readonly #stage: Stage<string>;
   readonly #runners: () => readonly LocatedAgent[];
   readonly #random: Random;
@@ -110,24 +134,35 @@ export class ListWatch {
     agent: string,
     runners: () => readonly LocatedAgent[],
     definitions: readonly AgentDefinition[],
+    rows?: string,
   ) {
     this.agent = agent;
+    this.#rows = rows;
     this.#stage = stage;
     this.#runners = () =>
-      runners().filter((each) => each.agent === agent && each.definition?.index);
+      runners().filter((each) => each.agent === agent && this.isListedBy(each.definition));
     this.#changes = new StateChanges(stage.world, (each) => each === agent);
-    this.#random = seededRandom(deriveSeed(stage.world.seed, `lists of ${agent}`));
+    const listed = rows === undefined ? agent : `${agent} ${rows}`;
+    this.#random = seededRandom(deriveSeed(stage.world.seed, `lists of ${listed}`));
     // Check unique fields only if one version of the code runs. Another version may leave
     // duplicates, which are allowed to stay.
     const hasOneCode = stage.world.oldBoxes.length === 0 &&
       new Set(definitions.map(({ index }) => index)).size === 1;
     this.#unique = (definitions[0]?.unique ?? []).filter((field) =>
-      hasOneCode && definitions.every(({ unique }) => unique?.includes(field))
+      hasOneCode && rows === undefined && definitions.every(({ unique }) => unique?.includes(field))
     );
     stage.world.observe((event) => {
       if (event.kind === "append") this.#reading?.records.push(event.append.record);
     });
     this.#pause();
+  }
+
+  /** Whether this code of the agent serves the lists. */
+  isListedBy(definition: AgentDefinition | undefined): boolean {
+    const rows = this.#rows;
+    return rows === undefined
+      ? definition?.index !== undefined
+      : Object.hasOwn(definition?.rows ?? {}, rows);
   }
 
   /** Samples each shard that has restarted during the current query. Call it after every event. */
@@ -140,7 +175,7 @@ export class ListWatch {
         runner.state === now.state && runner.term === now.term
       );
       if (isKnown) continue;
-      samples.push(sampleOf(now));
+      samples.push(this.#sampleOf(now));
       // Treat uncommitted keys as written: their steps may have run after the list, whose answer
       // can leave before any box appends them.
       for (const key of uncommittedKeysOf(now)) records.push(JSON.stringify(key));
@@ -171,27 +206,34 @@ export class ListWatch {
     const samples = this.#sample();
     const all = fieldsIn(samples);
     const isLast = this.#phase === "healed";
-    const query = drawQuery(this.#random, samples);
+    const query = drawQuery(this.#random, samples, this.#rows);
     const limit = randomInteger(this.#random, 1, 3) + Math.min(all.length >> 3, 100);
     const reading = this.#reading = { query, samples, records: [] };
-    const entities: Listed[] = [];
+    const found: (Listed & { readonly id?: RowId })[] = [];
     const takePage = ({ items, next }: Results["ovid.list"]) => {
-      entities.push(...items);
+      found.push(...items);
       if (next !== undefined) return this.#ask("list", { ...query, limit, after: next }, takePage);
-      this.#judge("list", validateList(reading, entities));
+      // A row that cannot be read has no id. Its sample is undecided.
+      const rowKeys = found.flatMap(({ key, id }) => id === undefined ? [] : sampleKeyOf(key, id));
+      const problem = this.#rows === undefined
+        ? validateList(reading, found)
+        : validateRowList(reading, rowKeys);
+      this.#judge("list", problem);
       this.#count(query, isLast);
     };
     this.#ask("list", { ...query, limit }, takePage);
   }
 
-  #count({ where, search }: OpenListQuery["query"], isLast: boolean): void {
+  #count({ rows, where, search }: OpenListQuery["query"], isLast: boolean): void {
     const random = this.#random;
     const samples = this.#sample();
     const own = pick(random, fieldsIn(samples)) ?? {};
-    const field = pick(random, [undefined, ...Object.keys(own)]);
+    const fields = lacksIndex(samples, rows) ? ["key"] : Object.keys(own);
+    const field = pick(random, [undefined, ...fields]);
     const isSum = field !== undefined && typeof valuesOf(own, field)[0] === "number" &&
       random() < 0.5;
     const query = {
+      ...rows !== undefined && { rows },
       where,
       ...search !== undefined && { search },
       ...field !== undefined && (isSum ? { sum: field } : { by: field }),
@@ -207,9 +249,14 @@ export class ListWatch {
     this.#ask("count", progress.question ?? query, takeStep);
   }
 
+  #sampleOf(runner: LocatedAgent): IndexSample {
+    const rows = this.#rows;
+    return rows === undefined ? sampleOf(runner) : sampleRows(this.#stage.world, runner, rows);
+  }
+
   /** Samples all shards, and checks their unique fields. */
   #sample(): IndexSample[] {
-    const samples = this.#runners().map(sampleOf);
+    const samples = this.#runners().map((runner) => this.#sampleOf(runner));
     for (const field of this.#unique) {
       const problem = samples.map((sample) => validateUnique(sample, field)).find(Boolean);
       if (problem === undefined) continue;

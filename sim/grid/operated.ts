@@ -106,10 +106,11 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
   const stuck = own.some(([, definition]) => isWorkflow(definition))
     ? new StuckWatch(stage)
     : undefined;
-  const indexed = new Set(agents.flatMap(([name, { index }]) => index ? name : []));
-  const lists = [...indexed].map((agent) => {
-    const definitions = agents.flatMap(([name, each]) => name === agent ? [each] : []);
-    return new ListWatch(stage, agent, runners, definitions);
+  const lists = [...Map.groupBy(agents, ([name]) => name)].flatMap(([agent, versions]) => {
+    const definitions = versions.map(([, definition]) => definition);
+    const collections = new Set(definitions.flatMap(({ rows = {} }) => Object.keys(rows)));
+    return [...definitions.some(({ index }) => index) ? [undefined] : [], ...collections]
+      .map((rows) => new ListWatch(stage, agent, runners, definitions, rows));
   });
   let core: readonly string[] = [];
   let awaited: ListWatch | undefined;
@@ -174,7 +175,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
       if (play.converged?.() === false || !pending.isSettled()) return false;
       if (watch.waitsFor() !== undefined || !groups.isWhole) return false;
       awaited = lists.find((list) =>
-        pending.shardsOf(list.agent)[0]?.definition?.index && !list.finish()
+        list.isListedBy(pending.shardsOf(list.agent)[0]?.definition) && !list.finish()
       );
       return awaited === undefined;
     },

@@ -2,6 +2,7 @@
 // are unrelated to the scripts of the master and of `--script`. scripted_code.ts runs them.
 
 import type { Protocol } from "../../core/contract/agent.ts";
+import type { CollectionOf } from "../../core/contract/rows.ts";
 import { simulationLimits } from "../../core/config/simulation.ts";
 import { show } from "../../core/text/wording.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
@@ -15,9 +16,11 @@ import type {
 import type {
   CountOptions,
   FieldOf,
-  PageOf,
+  ListedOf,
+  ListResult,
   PageOptions,
   QueryOf,
+  RowOptions,
 } from "../../core/messages/list_types.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
@@ -67,17 +70,21 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
     agent: N,
     message: { readonly type: K } & NoInfer<AgentQuestion<ProtocolOf<A[N]>, K>>,
   ): ScriptedStep<AgentAnswer<ProtocolOf<A[N]>, K>>;
-  /** Returns a page of the entities of an agent with `index`, as `AgentClient.list` does. */
+  /** Returns a page of the entities of an agent with `index`, or of rows, as `AgentClient.list` does. */
   list<
     N extends keyof A & string,
     K extends QueryOf<A[N]> | undefined = undefined,
     F extends FieldOf<A[N]> = FieldOf<A[N]>,
+    R extends CollectionOf<A[N]> | undefined = undefined,
   >(
     agent: N,
-    options?: PageOptions<A[N], K, F>,
-  ): ScriptedStep<PageOf<A[N], K, F>>;
-  /** Counts the entities that `list` would find. */
-  count<N extends keyof A & string>(agent: N, options?: CountOptions<A[N]>): ScriptedStep<number>;
+    options?: PageOptions<ListedOf<A[N], R>, K, F> & RowOptions<R>,
+  ): ScriptedStep<ListResult<A[N], K, F, R>>;
+  /** Counts the entities or rows that `list` would find. */
+  count<N extends keyof A & string, R extends CollectionOf<A[N]> | undefined = undefined>(
+    agent: N,
+    options?: CountOptions<ListedOf<A[N], R>> & RowOptions<R>,
+  ): ScriptedStep<number>;
   /**
    * Waits for at least `ms`. For a second or more, the simulator skips ahead, from alarm to alarm.
    */

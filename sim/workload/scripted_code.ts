@@ -164,9 +164,9 @@ export class ScriptedCode {
       standIn: (standIn: unknown) => this.#standIn(standIn),
       ask: (agent: string, message: unknown) => this.#step("ask", () => this.#ask(agent, message)),
       list: (agent: string, options = {}) =>
-        this.#step("list", () => this.#inspect(agent, (errorOf) => listCall(options, errorOf))),
+        this.#step("list", () => this.#inspect(agent, options, listCall)),
       count: (agent: string, options = {}) =>
-        this.#step("count", () => this.#inspect(agent, (errorOf) => countCall(options, errorOf))),
+        this.#step("count", () => this.#inspect(agent, options, countCall)),
       sleep: (ms: number) => this.#step("sleep", () => this.#sleep(ms)),
       until: (check: () => unknown, options?: unknown) =>
         this.#step("until", () => this.#until(check, options)),
@@ -222,11 +222,16 @@ export class ScriptedCode {
     throw new OperationError(certain, why, code, field);
   }
 
-  *#inspect<T>(agent: string, begin: (errorOf: ErrorOf) => ListCall<T>): Steps<T> {
-    const problem = this.#options.targets.validateList(agent);
+  *#inspect<T>(
+    agent: string,
+    options: object,
+    begin: (options: object, errorOf: ErrorOf) => ListCall<T>,
+  ): Steps<T> {
+    const problem = this.#options.targets.validateList(agent, fieldsOf(options).rows);
     if (problem !== undefined) this.#refuse(problem);
-    const call = begin((why, code, field) =>
-      new OperationError(true, `Cannot list ${agent}: ${why}`, code, field)
+    const call = begin(
+      options,
+      (why, code, field) => new OperationError(true, `Cannot list ${agent}: ${why}`, code, field),
     );
     let step = call.next();
     while (!step.done) {

@@ -11,6 +11,7 @@ import { describeMismatch } from "../../core/schema/schema.ts";
 import { differenceOf } from "../../core/text/difference.ts";
 import { offeredBy } from "./generated/offers.ts";
 import type { ScriptedAgents } from "./scripted_client.ts";
+import { clientNameOfRows } from "../../core/contract/rows.ts";
 
 type Agents = ReadonlyMap<string, AgentDefinition>;
 
@@ -48,10 +49,17 @@ export class ScriptedTargets {
     return definition === undefined ? this.#unknown(agent) : refusalOf(agent, definition, message);
   }
 
-  /** Why a client cannot list the entities of an agent; undefined if it can. */
-  validateList(agent: string): string | undefined {
+  /** Why a client cannot list the entities of an agent, or its `rows`; undefined if it can. */
+  validateList(agent: string, rows: unknown): string | undefined {
     const definition = this.#last.get(agent);
     if (definition === undefined) return this.#unknown(agent);
+    if (typeof rows === "string") {
+      const name = clientNameOfRows(rows);
+      const isOpen = definition.fromClients?.includes(name) ?? true;
+      return isOpen
+        ? undefined
+        : `${agent} does not show ${show(name)} to clients: it is not in fromClients`;
+    }
     return definition.index ? undefined : `${agent} cannot be listed: its definition has no index`;
   }
 

@@ -12,8 +12,10 @@ import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type {
   CountByOptions,
   CountOptions,
-  PageOf,
+  FieldOf,
+  ListResult,
   PageOptions,
+  RowOptions,
 } from "../../core/messages/list_types.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
@@ -73,28 +75,32 @@ export class Operator {
   }
 
   /**
-   * A page of the entities of an agent with `index`, as `client.list` gives it. Waits for an index
+   * A page of the entities of an agent with `index`, or of rows, as `client.list` gives it. Waits for an index
    * that is being built.
    */
-  list<K extends string | undefined = undefined>(
+  list<K extends string | undefined = undefined, R extends string | undefined = undefined>(
     agent: string,
-    options: PageOptions<Protocol, K> = {},
-  ): PageOf<Protocol, K> {
+    options: PageOptions<Protocol, K> & RowOptions<R> = {},
+  ): ListResult<Protocol, K, FieldOf<Protocol>, R> {
     return this.#inspectorOf(agent).list(options);
   }
 
   /** How many entities a list would find, as `client.count` gives it. */
-  count(agent: string, options: CountOptions = {}): number {
+  count(agent: string, options: CountOptions & RowOptions<string> = {}): number {
     return this.#inspectorOf(agent).count(options);
   }
 
   /** How many entities have each value of a field, as `client.countBy` gives it. */
-  countBy(agent: string, field: string, options: CountByOptions = {}): ValueCount[] {
+  countBy(
+    agent: string,
+    field: string,
+    options: CountByOptions & RowOptions<string> = {},
+  ): ValueCount[] {
     return this.#inspectorOf(agent).countBy(field, options);
   }
 
   /** The sum of the numbers in a field, as `client.sum` gives it. */
-  sum(agent: string, field: string, options: CountOptions = {}): number {
+  sum(agent: string, field: string, options: CountOptions & RowOptions<string> = {}): number {
     return this.#inspectorOf(agent).sum(field, options);
   }
 

@@ -3,12 +3,14 @@
 import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../mod.ts";
-import { defineInvariant, simulate, SimulationError } from "../../sim/mod.ts";
+import { defineInvariant, defineScriptedClient, simulate, SimulationError } from "../../sim/mod.ts";
+import { RowRanges } from "../../core/host/inspect/row_ranges.ts";
+import { ListedCollection } from "../../core/host/inspect/listed_collection.ts";
 
 const key = z.string();
 
 /** @param textOf Makes the text that a post stores. */
-const channelOf = (textOf: (text: string, count: number) => string) =>
+const channelOf = (textOf: (text: string, count: number) => string, fromClients?: string[]) =>
   defineAgent({
     type: "channel",
     keyedBy: "key",
@@ -22,8 +24,16 @@ const channelOf = (textOf: (text: string, count: number) => string) =>
     },
     requests: { post: "posted", like: null, trim: null },
     queries: { history: "page" },
+    ...fromClients && { fromClients },
     durable: z.object({}),
-    rows: { messages: { schema: z.object({ text: z.string(), likes: z.int().default(0) }) } },
+    rows: {
+      messages: {
+        schema: z.object({ text: z.string(), likes: z.int().default(0) }),
+        index: ({ likes }) => ({ likes }),
+        sortable: [["key", "likes"]],
+        search: ({ text }) => text,
+      },
+    },
     on: {
       post: (_, { text }, { rows: { messages } }) => (
         { messageId: messages.add({ text: textOf(text, messages.count()) }) }
@@ -54,6 +64,7 @@ for (const [where, home] of Object.entries(homes)) {
     const agents = { channels: { type: channelOf((text) => text), ...home } };
     const { reached } = await simulate({ agents }, { runs: 3 });
     assert(Object.keys(reached).some((mark) => mark.endsWith("liked")), "a client names a row");
+    assert(reached["lists checked"] > 0 && reached["counts checked"] > 0);
   });
 }
 
@@ -72,6 +83,68 @@ Deno.test("canary: a row that depends on a variable of its module fails the run"
 Deno.test("a story shows each row that a step adds", async () => {
   const report = await failureOf((_, count) => (assert(count === 0, "second"), "first"));
   assertMatch(report, /=> rows.messages.add 1 \{"text":"first"\}; answer posted/);
+});
+
+/** Each breaks a method, and names an agent whose lists it serves. */
+const listCanaries = {
+  "a list that ends after its first page": [
+    RowRanges,
+    "items",
+    () => accountOf(false),
+    (sound) =>
+      function (from, limit) {
+        return sound.call(this, from && "\uffff", limit);
+      },
+  ],
+  "a count that misses rows": [
+    RowRanges,
+    "totals",
+    () => accountOf(false),
+    (sound) =>
+      function (...given) {
+        return { ...sound.apply(this, given), count: 0 };
+      },
+  ],
+  "an index that hides rows": [
+    ListedCollection,
+    "isHidden",
+    () => channelOf(String),
+    () => () => true,
+  ],
+};
+
+for (const [what, [{ prototype }, method, typeOf, broken]] of Object.entries(listCanaries)) {
+  Deno.test(`canary: the checks of lists notice ${what}`, async () => {
+    const sound = prototype[method];
+    prototype[method] = broken(sound);
+    try {
+      const agents = { owners: { type: typeOf(), ...homes["one box"] } };
+      const failing = () => simulate({ agents }, { runs: 20, shrink: false });
+      const { message } = await assertRejects(failing, SimulationError);
+      assertMatch(message, /the (list|count) of owners .*rows "\w+"/);
+    } finally {
+      prototype[method] = sound;
+    }
+  });
+}
+
+Deno.test("a scripted client lists the rows that fromClients allows", async () => {
+  const reader = defineScriptedClient({
+    name: "reader",
+    *run(client) {
+      const key = `of ${client.name}`;
+      yield* client.ask("channels", { type: "post", key, text: "hello" });
+      const { rows } = yield* client.list("channels", { rows: "messages", key, limit: 1 });
+      assertEquals(rows.map(({ id, row }) => [id, row.text]), [[1, "hello"]]);
+    },
+  });
+  const run = (...fromClients) => {
+    const agents = { channels: { type: channelOf(String, fromClients), ...homes["one box"] } };
+    const simulation = { scriptedClients: [reader] };
+    return simulate({ agents, simulation }, { runs: 1, without: "all", shrink: false });
+  };
+  await run("post", "rows.messages");
+  await assertRejects(() => run("post"), SimulationError, "it is not in fromClients");
 });
 
 /** An account keeps the sum of its entries in its state. A faulty one edits an entry, and not the sum. */

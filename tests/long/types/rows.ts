@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { defineAgent } from "../../../mod.ts";
-import { defineInvariant, rig } from "../../../sim/mod.ts";
+import { defineInvariant, defineScriptedClient, rig } from "../../../sim/mod.ts";
 
 const channel = defineAgent({
   type: "channel",
@@ -40,6 +40,19 @@ Deno.test("invariants get read-only rows with the type of their schema", () => {
       rows.messages.after.map(({ row }): string => row.text);
       // @ts-expect-error: the collection is called messages.
       rows.message;
+    },
+  });
+});
+
+Deno.test("a scripted client lists rows with the type of their schema", () => {
+  defineScriptedClient({
+    name: "reader",
+    agents: { channels: channel },
+    *run(client) {
+      const { rows } = yield* client.list("channels", { rows: "messages", key: "a" });
+      rows.map(({ row }): number => row.likes);
+      // @ts-expect-error: the collection is called messages.
+      yield* client.count("channels", { rows: "message" });
     },
   });
 });
