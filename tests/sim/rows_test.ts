@@ -148,7 +148,7 @@ Deno.test("a scripted client lists the rows that fromClients allows", async () =
 });
 
 /** An account keeps the sum of its entries in its state. A faulty one edits an entry, and not the sum. */
-const accountOf = (isFaulty: boolean) =>
+const accountOf = (isFaulty: boolean, fromClients?: string[]) =>
   defineAgent({
     type: "account",
     keyedBy: "key",
@@ -159,6 +159,7 @@ const accountOf = (isFaulty: boolean) =>
       close: z.object({ key }),
     },
     requests: { book: "booked", double: null, close: null },
+    ...fromClients && { fromClients },
     durable: z.object({ sum: z.int().default(0) }),
     rows: { entries: { schema: z.object({ cents: z.int() }) } },
     on: {
@@ -170,8 +171,8 @@ const accountOf = (isFaulty: boolean) =>
       },
       double({ durable }, { id }, ctx) {
         const { cents } = ctx.rows.entries.get(id) ?? {};
+        ctx.note(cents ? "found" : "unknown");
         if (!cents || cents > 99) return;
-        ctx.note("found");
         ctx.rows.entries.put(id, { cents: 2 * cents });
         if (!isFaulty) ctx.update({ sum: durable.sum + cents });
       },
@@ -240,7 +241,10 @@ Deno.test("an invariant that names an unknown collection is told the known ones"
   await assertRejects(failing, SimulationError, 'rows "entry": expected one of entries');
 });
 
-Deno.test("generated clients name the rows whose ids they were given", async () => {
-  const { reached } = await simulateAccounts(false, homes["one box"]);
-  assertGreater(reached["note.found"], 10);
+Deno.test("generated clients mostly name the rows whose ids they were given", async () => {
+  // Without `close`, each id that was given out stays valid.
+  const type = accountOf(false, ["book", "double"]);
+  const agents = { accounts: { type, ...homes["one box"] } };
+  const { reached } = await simulate({ agents }, { runs: 6, without: "all" });
+  assertGreater(reached["note.found"], 4 * (reached["note.unknown"] ?? 0));
 });

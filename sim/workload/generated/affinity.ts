@@ -59,18 +59,22 @@ export const isToken = (value: Scalar): boolean =>
   typeof value === "string" && !/\s/.test(value) && /[\d@]|^[A-Z]{4,}$|^\w{16,}$/.test(value) &&
   timeIn(value) === undefined;
 
+/** How likely a field with this subject wants a value. One that is just named `id` wants that of any row. */
+export const likenessTo = (wanted: readonly string[], { subject, isRowId }: FactValue): number =>
+  isRowId && wanted.length === 0 ? 1 : likenessOf(wanted, subject);
+
 /**
  * How well a value suits a field: 0 if it is useless, 1 if it came from a field of the same name.
  */
 export function affinityOf(want: Want, candidate: FieldCandidate, habits: Habits): number {
-  const { value, subject, origin, isPart, isFar } = candidate;
+  const { value, origin, isPart, isFar } = candidate;
   if ((timeIn(value) !== undefined) !== (want.kind === "time")) return 0;
-  const likeness = isPart ? 0 : likenessOf(want.subject, subject);
+  const likeness = isPart ? 0 : likenessTo(want.subject, candidate);
   switch (want.kind) {
     case "time":
       return isFar ? 0 : 0.15;
     case "key":
-      return likeness > likenessMin ? likeness : 0;
+      return likeness > likenessMin && !candidate.isRowId ? likeness : 0;
     case "other":
       return affinityToOther(candidate, likeness, habits);
     case "reference":
@@ -123,7 +127,8 @@ function affinityToReference(
   habits: Habits,
 ): number {
   const { value, origin, isFar, isUsed } = candidate;
-  if (likeness > likenessMin) return likeness;
+  // The id of a row means nothing to another entity.
+  if (likeness > likenessMin) return isFar && candidate.isRowId ? likeness / 10 : likeness;
   if (typeof value === "number") return isFar ? likeness : Math.max(likeness, origin ? 0.05 : 0.02);
   if (!isToken(value)) return likeness;
   // Where names differ, as `by` and `owner` do, a format is the better hint.

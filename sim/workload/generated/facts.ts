@@ -9,6 +9,8 @@ export interface FactValue {
   readonly value: Scalar;
   /** Whether the value was cut out of a longer text, such as an email or a link. */
   readonly isPart?: true;
+  /** Whether it is the id that `add` has given a row. Its subject is then that of the collection. */
+  readonly isRowId?: true;
 }
 
 /** The values of one object. */

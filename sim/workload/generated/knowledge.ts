@@ -201,8 +201,10 @@ export class Knowledge {
       const args = readJson(use.text) as unknown[];
       reader.read(args[at], use.method === "run" ? subjectOf(String(args[0])) : subject);
     }
+    // Each entity numbers its rows from 1, so an id is new although its number is known.
+    reader.facts.push(...rowIdsIn(uses));
     const news = [...reader.facts, ...entity.state].flatMap((fact) => {
-      const made = fact.filter(({ value }) => !this.#values.has(value));
+      const made = fact.filter(({ value, isRowId }) => isRowId || !this.#values.has(value));
       for (const { value, subject } of made) {
         this.#values.add(value);
         this.#made.getOrInsert(value, subject);
@@ -226,6 +228,16 @@ export class Knowledge {
     this.forget(entity);
     keep(this.#entities.getOrInsert(entity.agent, []), entity, limits.entities);
   }
+}
+
+/** For each collection, the last id that a step has got from `add`. */
+function rowIdsIn(uses: readonly TapedCall[]): FactValue[][] {
+  const last = new Map<string, number>();
+  for (const { method, result } of uses) {
+    const [part, collection = "", name] = method.split(".");
+    if (part === "rows" && name === "add") last.set(collection, Number(result));
+  }
+  return Array.from(last, ([name, value]) => [{ subject: subjectOf(name), value, isRowId: true }]);
 }
 
 function progressFacts({ expectation }: KnownEntity, about: readonly string[]): Fact[] {

@@ -3,9 +3,9 @@
 // clients.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { likenessOf, subjectOf } from "../values/field_names.ts";
+import { subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
-import { isToken, kindOf, likenessMin, valueAs } from "./affinity.ts";
+import { isToken, kindOf, likenessMin, likenessTo, valueAs } from "./affinity.ts";
 import { FactReader, type FactValue } from "./facts.ts";
 import type { KnownEntity, NewFact } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
@@ -77,11 +77,13 @@ export class Leads {
     }
   }
 
-  #takes(offer: Offer, { agent }: KnownEntity, { subject, value }: FactValue): boolean {
+  #takes(offer: Offer, { agent }: KnownEntity, given: FactValue): boolean {
+    const { value, isRowId } = given;
     const isOwn = offer.agent === agent;
+    if (isRowId && !isOwn) return false;
     return offer.fields.some((field) =>
       kindOf(field, this.#keyFields) === "reference" && !(isOwn && field.name === offer.keyedBy) &&
-      (likenessOf(subjectOf(field.name), subject) > likenessMin || (isOwn && isToken(value))) &&
+      (likenessTo(subjectOf(field.name), given) > likenessMin || (isOwn && isToken(value))) &&
       valueAs(field, value) !== undefined
     );
   }
