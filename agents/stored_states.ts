@@ -80,7 +80,7 @@ export function statesIn(reading: EntityReader): StoredStates<string> {
         return yield* reading(({ hasOwned }) => hasOwned) ? ownedRowsIn(source) : [];
       }
       for (const key of entityKeysIn({ keys })) {
-        // Whoever reads the states reports one that cannot be loaded.
+        // The dump or the check reports a state that cannot be loaded.
         const state = unlessThrown(() => reading((entities) => entities.peek(key)));
         yield* rowsWithItems(source, definition, key, state);
       }
