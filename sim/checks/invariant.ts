@@ -726,10 +726,10 @@ export class InvariantWatch {
         const problem = validateCollection(definition, name);
         if (problem !== undefined) throw new ViewError(problem);
         // As in `entities`, the last agent that has the entity counts.
-        const owner = ofType(definition, reading.states).findLast(({ state }) =>
-          (sourceOf(fieldsOf(state).durable) as ReadonlyMap<string, unknown>).has(key)
-        );
-        const rows = decodeRows(definition, name, owner?.rows().get(key));
+        const entityIn = (state: unknown) =>
+          (sourceOf(fieldsOf(state).durable) as ReadonlyMap<string, unknown> | undefined)?.get(key);
+        const owner = ofType(definition, reading.states).findLast(({ state }) => entityIn(state));
+        const rows = decodeRows(definition, name, owner?.rows().get(key), entityIn(owner?.state));
         return this.#readOnly.show(rows) as RowsView<G, Name>;
       },
       standIn: <S>({ name }: StandIn<S>) => {

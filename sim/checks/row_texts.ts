@@ -11,6 +11,7 @@ import { rowKeyOf } from "../../core/store.ts";
 import { sharingCopy } from "./sharing_copy.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
+import { ArrayItems, arraysIn } from "../../core/host/records/array_items.ts";
 
 /** The rows of one entity: by collection, and in the order of their ids. */
 export type OwnTexts = ReadonlyMap<string, ReadonlyMap<RowId, string>>;
@@ -55,20 +56,26 @@ function read(
     rowOf: (key: string) => rows.get("entity", rowKeyOf(key)),
   };
   const texts = new Map<string, Map<string, Map<RowId, string>>>();
+  const rowsOf = (owner: string, collection: string) =>
+    texts.getOrInsertComputed(owner, () => new Map()).getOrInsertComputed(
+      collection,
+      () => new Map(),
+    );
   const reads = diskRows?.reads ?? 0;
   // Outside handlers, a damaged store shows its true rows.
   outsideHandlers(() => {
-    const withItems = (owner: string) =>
-      rowsWithItems(source, definition, owner, unlessThrown(() => entities.peek(owner)));
+    const withItems = (owner: string) => {
+      const state = unlessThrown(() => entities.peek(owner));
+      // An empty collection tells `decodeRows` that no item of its array is left.
+      for (const { collection } of arraysIn(definition, state)) rowsOf(owner, collection);
+      return rowsWithItems(source, definition, owner, state);
+    };
     const owners = () =>
       new Set(key === undefined ? [...entityKeysIn(entities), ...entities.unwrittenKeys] : [key]);
     const found = definition.derived?.migratedArrays === undefined
       ? ownedRowsIn(source, key)
       : owners().values().flatMap(withItems);
-    for (const { owner, collection, id, text } of found) {
-      texts.getOrInsertComputed(owner, () => new Map())
-        .getOrInsertComputed(collection, () => new Map()).set(id, text());
-    }
+    for (const { owner, collection, id, text } of found) rowsOf(owner, collection).set(id, text());
   });
   // A host ends its step after many reads, so counting these would change the run.
   if (diskRows !== undefined) diskRows.reads = reads;
@@ -83,12 +90,21 @@ export function validateCollection({ rows = {} }: AgentDefinition, name: string)
   return `Cannot read the rows ${JSON.stringify(name)}: ${advice}`;
 }
 
-/** The rows of a collection, as the handlers of `definition` would read them. */
+/**
+ * The rows of a collection, as the handlers of `definition` would read them.
+ *
+ * @param state The entity's state as `definition` converts it. While earlier code runs, only its array has the rows.
+ */
 export function decodeRows(
   definition: AgentDefinition,
   name: string,
   texts: OwnTexts | undefined,
+  state?: unknown,
 ): { id: RowId; row: unknown }[] {
   const codec = definition.derived?.rowCodecs?.get(name);
-  return Array.from(texts?.get(name) ?? [], ([id, text]) => ({ id, row: codec?.decode(text) }));
+  const array = arraysIn(definition, state).find(({ collection }) => collection === name);
+  const items = array && new ArrayItems(array, state, undefined);
+  const rows: Iterable<readonly [RowId, string]> = texts?.get(name) ??
+    items?.ids().map((id) => [id, items.rowOf(id)] as const) ?? [];
+  return Array.from(rows, ([id, text]) => ({ id, row: codec?.decode(text) }));
 }

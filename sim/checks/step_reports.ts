@@ -128,9 +128,12 @@ export class StepReports {
     const { agent, call: { key, from } } = step;
     const before = this.#show(step, step.call.before);
     const after = this.#show(step, last.after);
+    if (before === undefined || after === undefined) return undefined;
     // Rows that cannot be upgraded are hidden, as such a state is.
-    const rows = unlessThrown(() => rowsAround(step.call, last, reader));
-    if (before === undefined || after === undefined || rows === undefined) return undefined;
+    const rows = unlessThrown(() =>
+      rowsAround(reader, [step.call.rowsBefore, before.state], [last.rowsAfter, after.state])
+    );
+    if (rows === undefined) return undefined;
     const sender = this.#world.grid.agents.get(from);
     const isAsker = isAskerType(sender?.type);
     const isFromClient = sender === undefined
@@ -163,10 +166,12 @@ export class StepReports {
   }
 }
 
-function rowsAround(first: RecordedCall, last: RecordedCall, reader: AgentDefinition) {
+type RowsAndState = readonly [rows: RecordedCall["rowsBefore"], state: unknown];
+
+function rowsAround(reader: AgentDefinition, first: RowsAndState, last: RowsAndState) {
   return mapValues(reader.rows ?? {}, (_, name) => {
-    const before = decodeRows(reader, name, first.rowsBefore);
-    return { before, after: sharingCopy(decodeRows(reader, name, last.rowsAfter), before) };
+    const before = decodeRows(reader, name, ...first);
+    return { before, after: sharingCopy(decodeRows(reader, name, ...last), before) };
   }) as EntityStates["rows"];
 }
 

@@ -6,6 +6,7 @@ import { defineAgent } from "../../definitions/define.ts";
 import { MapStores } from "../store/map_store.ts";
 import { sweptAtOnce } from "../sweep_pace.ts";
 import { dividedRecord } from "../transfer/division.ts";
+import { decodeRows, ownTextsOf } from "../../../sim/checks/row_texts.ts";
 
 const note = z.object({ text: z.string() });
 const mood = z.string().default("");
@@ -16,7 +17,10 @@ const codeOf = (parts) =>
     keyedBy: "key",
     protocol: { set: z.looseObject({ key: z.string() }) },
     requests: { set: null },
-    on: { set: (_, { fields }, ctx) => ctx.update(fields) },
+    on: {
+      set: (_, { fields, deleted }, ctx) =>
+        deleted ? void ctx.rows.notes.delete(deleted) : ctx.update(fields),
+    },
     ...parts,
   });
 
@@ -113,4 +117,23 @@ Deno.test("the end of a migration holds for a new shard only if that has one sou
     );
   assertEquals([isKept(1, 1), isKept(1, 2)], [[true], [true, true]]);
   assertEquals([isKept(2, 1), isKept(3, 2)], [[false], [false, false]]);
+});
+
+Deno.test("invariants see the items that are left, and all of them while earlier code runs", () => {
+  const code = after();
+  const state = { notes: notesOf(3) };
+  const agent = new Notes({ a: state }, before);
+  const seen = () => {
+    const texts = ownTextsOf(
+      { data: agent.data, definition: agent.data.entities.code.definition },
+      "a",
+    );
+    return decodeRows(code, "notes", texts, state).map(({ id }) => id);
+  };
+  assertEquals(seen(), [1, 2, 3]);
+  agent.restart(code);
+  for (const [deleted, left] of [[2, [1, 3]], [{}, []]]) {
+    agent.call({ type: "set", key: "a", deleted });
+    assertEquals([seen(), "notes" in agent.data.entities.peek("a")], [left, true]);
+  }
 });
