@@ -1,50 +1,16 @@
 // Streams that can be resumed, through a gateway in the simulator.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { parseGrid } from "../../core/config/parse.ts";
 import { pick, seededRandom } from "../../core/random.ts";
-import { SimulatedHttp } from "../../sim/world/devices/http.ts";
-import { World } from "../../sim/world/world.ts";
 import { applyChange, drawActs, notesOf } from "../../tests/rigs/fed_rows.ts";
 import { slow } from "../../tests/rigs/slow.ts";
-import { asNew } from "../new_group.ts";
-import { builtIns } from "../registry.ts";
-import { withParts } from "../replicated/definitions.ts";
+import { front, gatewaySite, homes } from "../../tests/rigs/gateway_site.ts";
 
-const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
-const front = "127.0.0.1:4";
-const homes = {
-  "one box": { box: boxes[0] },
-  "three boxes": { boxes },
-  "shards": { boxes, shard: { by: "key", into: 3 } },
-};
-
-function site(home: object = homes["one box"], seed = 1n, list = ["notes"]) {
-  const web = { type: "gateway", box: front, attrs: { port: 80, expose: ["notes"], list } };
-  const { grid } = parseGrid(JSON.stringify({ notes: { type: "notes", ...home }, web }), "g.json");
-  const definitions = withParts(new Map([...builtIns, ["notes", notesOf()]]), grid);
-  const world = new World({ grid: asNew(grid, definitions), laterGrid: grid, definitions, seed });
-  const http = new SimulatedHttp(world);
-  world.start();
-  // The groups choose their leaders, and take up the format of rows.
-  world.runFor(3000);
-  const headers = { host: "localhost", "content-type": "application/json" };
-  const send = (request) => {
-    const exchange = http.request("web", {
-      ...request,
-      headers: { ...headers, ...request.headers },
-    });
-    world.runUntil(() => exchange.answer !== undefined || exchange.state !== "open", {
-      withinMs: 70_000,
-    });
-    return exchange;
-  };
-  const act = (key, ...acts) => {
-    const body = JSON.stringify({ key, acts: acts.map((each) => JSON.stringify(each)) });
-    send({ method: "POST", path: "/notes/act", body });
-  };
-  const get = (path, query, headers = {}) => send({ path: `/notes/${path}`, query, headers });
-  return { world, act, get, leave: (stream) => http.leave("web", stream) };
+function site(home?: object, seed?: bigint, list?: string[]) {
+  const { post, ...rest } = gatewaySite(notesOf(), { home, seed, list });
+  const act = (key, ...acts) =>
+    post("act", { key, acts: acts.map((each) => JSON.stringify(each)) });
+  return { ...rest, act };
 }
 
 /** The events of a stream without the first, each with its id, and the last id. */

@@ -168,11 +168,17 @@ export function openApiOf(
   };
 }
 
+const descriptions: Readonly<Record<Exposed["kind"], string>> = {
+  "request": "A request: it takes effect once.",
+  "volatile request": "A volatile request: it stores nothing, and may run twice.",
+  "query": "A query: it changes nothing.",
+};
+
 function operationOf({ type, kind, answer }: Exposed, bodyOf: (type: string) => Fields): Fields {
   const isRequest = kind === "request";
   return {
     summary: type,
-    description: isRequest ? "A request: it takes effect once." : "A query: it changes nothing.",
+    description: descriptions[kind],
     ...isRequest && { parameters: [idempotencyKey] },
     requestBody: { required: true, ...bodyOf(type) },
     responses: {
@@ -195,7 +201,7 @@ function eventTypesOf(definition: AgentDefinition): string[] {
   ]);
   for (const { type, kind, answer } of exposedBy(definition)) {
     hidden.delete(answer);
-    if (kind === "request") hidden.delete(type);
+    if (kind !== "query") hidden.delete(type);
   }
   return Object.keys(protocol).filter((type) => !hidden.has(type));
 }

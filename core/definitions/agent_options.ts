@@ -28,6 +28,7 @@ const agentOptions: OptionTable<Agent> = {
   asks: true,
   requests: true,
   queries: true,
+  volatile: true,
   keyedBy: true,
   rows: true,
   index: true,

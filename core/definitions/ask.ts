@@ -80,6 +80,7 @@ interface Served {
   readonly key?: string | undefined;
   readonly caller?: unknown;
   readonly isQuery?: boolean | undefined;
+  isVolatile?: true;
   isDetached?: boolean | undefined;
   isExcused?: true;
   questions?: Set<number>;
@@ -186,6 +187,7 @@ export function ask(
     retryMs,
     sent: 0,
   };
+  if (question.scope && scope?.isVolatile) question.scope.isVolatile = true;
   if (question.scope && scope?.isDetached) question.scope.isDetached = true;
   if (scope?.key !== undefined) (scope.askedForEntity ??= []).push(id);
   if (question.scope && scope?.caller !== undefined) {

@@ -39,13 +39,13 @@ export function isAnyGatewayEntry({ type, attrs }: AgentEntry): boolean {
 /** The parts of a definition that say what a gateway serves of it. */
 type Exposable = Pick<
   AgentDefinition,
-  "requests" | "queries" | "fromClients" | "derived"
+  "requests" | "queries" | "volatile" | "fromClients" | "derived"
 >;
 
 /** A request or a query that a gateway serves. */
 export interface Exposed {
   readonly type: string;
-  readonly kind: "request" | "query";
+  readonly kind: "request" | "volatile request" | "query";
   /** The type of its answer. */
   readonly answer: string;
 }
@@ -61,8 +61,9 @@ export function findExposed(
   definition: Exposable,
   type: string,
 ): Exposed | undefined {
-  const { requests = {}, queries = {}, fromClients } = definition;
-  const kind = Object.hasOwn(requests, type) ? "request" : "query";
+  const { requests = {}, queries = {}, volatile, fromClients } = definition;
+  const unstored = volatile?.includes(type) ? "volatile request" : "query";
+  const kind = Object.hasOwn(requests, type) ? "request" : unstored;
   const answer = ownValue(kind === "request" ? requests : queries, type);
   if (answer === undefined || fromClients?.includes(type) === false) return undefined;
   return isUnexposed(definition, type) ? undefined : { type, kind, answer };

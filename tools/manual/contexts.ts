@@ -51,7 +51,17 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "import cron": using("gobby, job as sendReports"),
     "": using("job as sendNextReport"),
   },
-  "docs/services/rows.md": { "version": inAgent(durable("")) },
+  "docs/services/rows.md": {
+    "version": inAgent(durable("")),
+    "rows": using("message", inAgent(durable(""))),
+    "": using("boxes as mine, channels, holdMs as lastRead"),
+  },
+  "docs/services/live.md": {
+    "rows": using("message", inAgent(durable(""))),
+    "const general": using("channels, listAgain"),
+    "async function": using("text as gateway"),
+    "for await": using("chats", `let draft = ""; ${hole}`),
+  },
   "docs/reference/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
     "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),

@@ -44,6 +44,24 @@ export const article = defineAgent({
   on: { get() {} },
 });
 
+export const message = z.object({ author: z.string(), text: z.string() });
+
+const channel = defineAgent({
+  type: "channel",
+  keyedBy: "channel",
+  protocol: {},
+  durable: z.object({}),
+  rows: {
+    messages: {
+      schema: message,
+      feed: true,
+      index: ({ author }) => ({ author }),
+      search: ({ text }) => text,
+    },
+  },
+  on: {},
+});
+
 export const chat = defineAgent({
   type: "chat",
   protocol: { token: z.object({ text: z.string() }) },
@@ -89,6 +107,8 @@ export const review = defineWorkflow({
 
 export declare const articles: AgentClient<typeof article>;
 export declare const carts: AgentClient<typeof cartAgent>;
+export declare const channels: AgentClient<typeof channel>;
+export declare const chats: AgentClient<typeof chat>;
 export declare const client: AgentClient<typeof order>;
 export declare const expenses: AgentClient<typeof expenseWorkflow>;
 export declare const gobby: GobbyClient;
@@ -103,6 +123,7 @@ export declare function complete(
   signal: AbortSignal,
 ): AsyncIterable<string>;
 export declare function job(options: object): Promise<void>;
+export declare function listAgain(): Promise<void>;
 export declare function show(value: object): void;
 
 /** With `expect`, what the manual uses of vitest. */

@@ -84,6 +84,7 @@ export function trackVolatile(
 ): void {
   // A later step of a query, which has no `scope.type`, counts as a change: it may keep another
   // agent's answer in the volatile state.
-  const onlyReads = scope?.isQuery && (scope.type !== undefined || scope.isLaterInPage);
+  const onlyReads = scope?.isQuery && !scope.isVolatile &&
+    (scope.type !== undefined || scope.isLaterInPage);
   if (!onlyReads) instance.recentWrites.add(key, effects.writes + 1);
 }

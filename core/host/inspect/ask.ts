@@ -99,9 +99,10 @@ const isOfRun = (step: Step): boolean =>
 
 /** Throws unless `ask` is a query without the entity's key. `fromClients` limits all callers but a run. */
 function requireQuery(step: Step, ask: AnyMessage): void {
-  const { definition, definition: { keyedBy = "", queries = {} } } = step.instance;
+  const { definition, definition: { keyedBy = "", queries = {}, volatile } } = step.instance;
   const isLimited = !isOfRun(step);
-  const isQuery = Object.hasOwn(queries, ask.type);
+  const own = Object.keys(queries).filter((type) => !volatile?.includes(type));
+  const isQuery = own.includes(ask.type);
   if (isLimited ? findExposed(definition, ask.type)?.kind !== "query" : !isQuery) {
     const name = JSON.stringify(ask.type.slice(0, 100));
     if (isQuery) {
@@ -109,7 +110,7 @@ function requireQuery(step: Step, ask: AnyMessage): void {
     }
     const known = isLimited
       ? exposedBy(definition).flatMap(({ kind, type }) => kind === "query" ? type : [])
-      : Object.keys(queries);
+      : own;
     const hint = known.length > 0
       ? `expected one of ${known.join(", ")}`
       : `and the agent has none${isLimited ? " for clients" : ""}`;
