@@ -5,12 +5,12 @@ import type { AnyMessage } from "../core/contract/agent.ts";
 import type { ChangesResult } from "../core/messages/changes.ts";
 import {
   addReader,
-  type Follower,
+  type ChangeFollower,
   type FollowerPorts,
-  type Group,
   hearEvent,
   noteLive,
   type OpenQuery,
+  type ReaderGroup,
   removeReader,
   resumeReader,
   takeChanges,
@@ -36,9 +36,9 @@ interface Inbox {
 
 export class ChangeSubscriptions {
   readonly #options: ChangeSubscriptionsOptions;
-  readonly #follower: Follower<Inbox> = new Map();
+  readonly #follower: ChangeFollower<Inbox> = new Map();
   /** The round of each group whose query the client is still repeating. */
-  readonly #asking = new Map<Group<Inbox>, number>();
+  readonly #asking = new Map<ReaderGroup<Inbox>, number>();
   readonly #ports: FollowerPorts<Inbox>;
 
   constructor(options: ChangeSubscriptionsOptions) {

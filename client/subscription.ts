@@ -6,7 +6,7 @@ import { type Missed, missed } from "../core/messages/events.ts";
 import { Queue } from "../core/host/queue.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import type { OptionTable } from "../core/text/option_table.ts";
-import type { Placed } from "../core/messages/changes.ts";
+import type { Resumable } from "../core/messages/changes.ts";
 import type { RowId, RowRange } from "../core/contract/rows.ts";
 import type { Emitted } from "../core/activities/emitted.ts";
 
@@ -32,20 +32,21 @@ export type FollowOptions = Pick<SubscribeOptions, "signal" | "deadlineMs"> & {
   readonly bufferMax?: number;
 };
 
-/** Word that some changes of an entity are lost to a reader. It must list that entity's rows, or query its state, again. */
-export type MissedChanges = Missed & Placed;
-
 /** A change of an entity's rows. `row` is the row as it is now, whether it is new or not. */
-export type RowEvent<Row = Record<string, unknown>> =
-  | { readonly type: "row"; readonly id: RowId; readonly row: Row } & Placed
-  | { readonly type: "deleted"; readonly id: RowId } & Placed
-  | { readonly type: "deletedRange"; readonly range: RowRange } & Placed
-  | MissedChanges;
+export type RowEvent<Row = Record<string, unknown>> = WithCursor<
+  | { readonly type: "row"; readonly id: RowId; readonly row: Row }
+  | { readonly type: "deleted"; readonly id: RowId }
+  | { readonly type: "deletedRange"; readonly range: RowRange }
+  | Missed
+>;
 
 /** An event that an activity of an entity has emitted. */
-export type EmittedEvent<Event = AnyMessage> =
-  | { readonly type: "emitted"; readonly event: Event & Required<Emitted> } & Placed
-  | MissedChanges;
+export type EmittedEvent<Event = AnyMessage> = WithCursor<
+  { readonly type: "emitted"; readonly event: Event & Required<Emitted> } | Missed
+>;
+
+/** @internal */
+type WithCursor<Change> = Change & Resumable;
 
 /** @internal */
 export type AnySubscribeOptions = Omit<SubscribeOptions, "key"> & Partial<FollowOptions> & {

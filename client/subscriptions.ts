@@ -3,7 +3,7 @@
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
-import { entityKeyOf, inexactKey, isInexactKey } from "../core/definitions/entities.ts";
+import { inexactKey, isInexactKey } from "../core/definitions/entities.ts";
 import { describeRefusal, type Subscribe } from "../core/messages/events.ts";
 import {
   hearAgent,
@@ -25,6 +25,7 @@ import { ChangeSubscriptions } from "./change_subscriptions.ts";
 import type { Wanted } from "../core/messages/follower.ts";
 import { changeLimits } from "../core/messages/changes.ts";
 import { fieldsOf } from "../core/data/record.ts";
+import { entityKeyOf } from "../core/contract/entity_key.ts";
 
 /** What subscriptions need of their client. */
 export interface SubscriptionsOptions {

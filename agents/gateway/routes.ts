@@ -9,7 +9,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { metricsPath } from "../../core/contract/http_rules.ts";
-import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
+import { validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
 import { exposedBy, findExposed, isUnexposed } from "../../core/grid/gateway.ts";
@@ -28,6 +28,7 @@ import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
 import type { GatewayContext, GatewayQuestion } from "./state.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
+import { entityKeyOf } from "../../core/contract/entity_key.ts";
 
 /** What a path of the form `/AGENT/NAME` leads to. */
 export interface RouteTarget {

@@ -16,7 +16,7 @@ import type { Listing } from "./listing.ts";
 import type { HangUpStats } from "./hang_ups.ts";
 import { newReserve, type PortReserve } from "./reserve.ts";
 import type { SystemContext } from "../../core/host/system_agent.ts";
-import type { Follower, OpenQuery, Reader } from "../../core/messages/follower.ts";
+import type { ChangeFollower, OpenQuery, Reader } from "../../core/messages/follower.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -128,7 +128,7 @@ export interface Publisher {
   readonly agent: AgentId;
   readonly subscriber: Subscriber;
   readonly channels: Map<Topic, Channel>;
-  readonly follower: Follower<ChangeStream>;
+  readonly follower: ChangeFollower<ChangeStream>;
   /** The follower's queries, by their numbers in the session with the agent. */
   readonly queries: Map<
     number,

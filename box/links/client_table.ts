@@ -19,7 +19,6 @@ import { type Grid, isOn } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { inspections, isInspection, needsControl } from "../../core/messages/inspection.ts";
 import { exporterOf, groupOf, proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
-import { entityKeyOf } from "../../core/definitions/entities.ts";
 import { describeClosed, type OperatorIdentity, operatorIn } from "../../core/messages/operator.ts";
 import { printable } from "../../core/text/escape.ts";
 import { requestIdentity, requestTagOf } from "../../core/contract/tags.ts";
@@ -33,6 +32,7 @@ import type { Guest } from "../box_options.ts";
 import { RecentMap } from "../recent_map.ts";
 import { clientNameOfRows } from "../../core/contract/rows.ts";
 import { quote } from "../../core/text/wording.ts";
+import { entityKeyOf } from "../../core/contract/entity_key.ts";
 
 /** Receives the mail for a client. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;

@@ -2,11 +2,11 @@
 // the key that was sent, so "Ann" and "ann" stay two entities, against the author's wish.
 
 import { fieldsOf } from "../data/record.ts";
-import { entityKeyOf } from "../definitions/entities.ts";
 import { type Schema, validate } from "../schema/schema.ts";
 import type { AgentShape } from "./shape.ts";
 import type { ObjectNode, SchemaNode } from "../schema/node.ts";
 import { partsOf, zod4NodeOf } from "../schema/node_of.ts";
+import { entityKeyOf } from "../contract/entity_key.ts";
 
 const samples = [
   " Ann ",

@@ -160,9 +160,13 @@ export type RowId = number | string;
 
 /** The bounds of some ids; default: all. */
 export interface RowRange {
+  /** Only ids above this one. */
   readonly gt?: RowId | undefined;
+  /** Only this id and those above it. */
   readonly gte?: RowId | undefined;
+  /** Only ids below this one. */
   readonly lt?: RowId | undefined;
+  /** Only this id and those below it. */
   readonly lte?: RowId | undefined;
 }
 

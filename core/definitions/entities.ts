@@ -15,6 +15,7 @@ import {
   ownedRecordLength,
   reservedKey,
 } from "../contract/owned_keys.ts";
+import { entityKeyOf } from "../contract/entity_key.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
 export type EntityRecord = readonly [key: string, record?: unknown];
@@ -33,12 +34,6 @@ interface EntityContext {
   leaveEntity(result: Done): void;
   /** Binds the handler to the entity that has set a timer or an alarm. Returns its state, and the key that it gave the timer. */
   enterTimer(timer: string, key: string): readonly [state: object, key: string | undefined];
-}
-
-/** The key that a field holds; undefined unless it is a string or a number. Equal keys reach the same shard. */
-export function entityKeyOf(value: unknown): string | undefined {
-  if (typeof value === "string") return value;
-  return typeof value === "number" ? String(value) : undefined;
 }
 
 type Handler = (state: object, second: never, ctx: unknown, ...rest: never[]) => Done;

@@ -23,20 +23,20 @@ export const changeLimits = {
 } as const;
 
 /** A place in the changes of one entity. Only its host can read it. It has only digits, small letters, `.` and `-`. */
-export type Position = string;
+export type ChangePosition = string;
 
 /** A position that no host accepts, so that its reader is told of a gap. */
-export const lostPosition: Position = "-";
+export const lostPosition: ChangePosition = "-";
 
 /** The position of a collection that has never had a row. An entity's other shards give it too. */
-export const blankPosition: Position = "0.0.0-0";
+export const blankPosition: ChangePosition = "0.0.0-0";
 
 export type ChangesQuery = {
   readonly key: string;
   /** The collection; undefined for what the entity's activities emit. */
   readonly rows?: string | undefined;
   /** Without it, the result has only a position to begin at. */
-  readonly position?: Position | undefined;
+  readonly position?: ChangePosition | undefined;
 };
 
 /** A row as it is now, written as in a snapshot; rows that are gone; an emitted event; or word of a gap. */
@@ -48,14 +48,14 @@ export type Change =
   | { readonly type: "ovid.missed" };
 
 export type ChangesResult = {
-  readonly changes: readonly (readonly [after: Position, change: Change])[];
+  readonly changes: readonly (readonly [after: ChangePosition, change: Change])[];
   /** Where to go on. */
-  readonly position: Position;
+  readonly position: ChangePosition;
   readonly hasMore?: true;
 };
 
 /** What a reader has of a change: whose it is, and the cursor to resume after it. */
-export type Placed = {
+export type Resumable = {
   /** The key of the entity. */
   readonly key: string;
   /** The `after` of a subscription that goes on behind this event. */
@@ -66,8 +66,11 @@ const labelOf = (rows: string | undefined, key: string): string =>
   digestOf([rows ?? "", key]).toString(36);
 
 /** One key's part of a cursor. */
-export const cursorPartOf = (rows: string | undefined, key: string, position: Position): string =>
-  `${labelOf(rows, key)}_${position}`;
+export const cursorPartOf = (
+  rows: string | undefined,
+  key: string,
+  position: ChangePosition,
+): string => `${labelOf(rows, key)}_${position}`;
 
 /** A cursor is safe in a URL, in a header and in a shell. */
 export const joinCursor = (parts: Iterable<string>): string => [...parts].join("~");
@@ -77,7 +80,7 @@ export function positionsIn(
   cursor: string,
   rows: string | undefined,
   keys: readonly string[],
-): Map<string, Position> {
+): Map<string, ChangePosition> {
   const parts = cursor.matchAll(/(?:^|~)([\w-]+?)_([\da-z.-]+)(?=~|$)/g);
   const known = new Map(
     parts.filter(([, , position = ""]) => position.length <= changeLimits.positionLength)
@@ -88,7 +91,7 @@ export function positionsIn(
 
 /** Joins what two shards know of the same entities. */
 export function mergePositions(
-  a: readonly (readonly [key: string, Position])[] | undefined,
+  a: readonly (readonly [key: string, ChangePosition])[] | undefined,
   b: typeof a,
 ): typeof a {
   const others = new Map(b);

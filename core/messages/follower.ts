@@ -8,13 +8,13 @@ import { fieldsOf } from "../data/record.ts";
 import {
   type Change,
   changedType,
+  type ChangePosition,
   type ChangesQuery,
   type ChangesResult,
   cursorPartOf,
   joinCursor,
-  type Placed,
-  type Position,
   positionsIn,
+  type Resumable,
 } from "./changes.ts";
 import { missed } from "./events.ts";
 import type { Topic } from "./subscriber.ts";
@@ -28,13 +28,13 @@ export interface Reader<Owner> {
   /** As in {@linkcode ChangesQuery}. */
   readonly rows: string | undefined;
   /** Undefined until the agent has told where to begin. */
-  readonly positions: Map<string, Position | undefined>;
+  readonly positions: Map<string, ChangePosition | undefined>;
   /** The group of each key. A key has none while its reader waits for other keys to start, or is paused. */
-  readonly groups: Map<string, Group<Owner>>;
+  readonly groups: Map<string, ReaderGroup<Owner>>;
   status: "starting" | "reading" | "paused" | "ended";
 }
 
-export interface Group<Owner> {
+export interface ReaderGroup<Owner> {
   readonly query: ChangesQuery;
   readonly readers: Set<Reader<Owner>>;
   /** Whether there may be changes that no query so far can have seen. */
@@ -50,14 +50,14 @@ interface Followed<Owner> {
   /** Whether its events arrive, so that no change after a query can go unnoticed. */
   isLive: boolean;
   readonly readers: Set<Reader<Owner>>;
-  readonly groups: Map<string, Group<Owner>>;
+  readonly groups: Map<string, ReaderGroup<Owner>>;
 }
 
 /** The readers of one agent, by key. */
-export type Follower<Owner> = Map<string, Followed<Owner>>;
+export type ChangeFollower<Owner> = Map<string, Followed<Owner>>;
 
 /** One query, for {@linkcode takeChanges}. */
-export type OpenQuery<Owner> = { readonly group: Group<Owner>; readonly round: number };
+export type OpenQuery<Owner> = { readonly group: ReaderGroup<Owner>; readonly round: number };
 
 /** What a follower needs, and whom it tells. Only `started`, `deliver` and `failed` may remove a reader. */
 export interface FollowerPorts<Owner> {
@@ -71,7 +71,7 @@ export interface FollowerPorts<Owner> {
   /**
    * Returns false to pause the reader until {@linkcode resumeReader}. Readers with the same cursors get the same array.
    */
-  deliver(owner: Owner, events: readonly (Change & Placed)[]): boolean;
+  deliver(owner: Owner, events: readonly (Change & Resumable)[]): boolean;
   /** The agent has refused the reader, which is removed. */
   failed(owner: Owner, why: string, code: "invalid" | "forbidden"): void;
 }
@@ -85,7 +85,7 @@ export interface Wanted {
 }
 
 export function addReader<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   owner: Owner,
   { rows, keys, after }: Wanted,
   ports: FollowerPorts<Owner>,
@@ -108,7 +108,7 @@ export function addReader<Owner>(
 }
 
 export function removeReader<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   reader: Reader<Owner>,
   ports: FollowerPorts<Owner>,
 ): void {
@@ -125,7 +125,7 @@ export function removeReader<Owner>(
 
 /** Lets a paused reader catch up. */
 export function resumeReader<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   reader: Reader<Owner>,
   ports: FollowerPorts<Owner>,
 ): void {
@@ -140,7 +140,7 @@ export function resumeReader<Owner>(
 
 /** Call this when the subscription to a topic has started. */
 export function noteLive<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   topic: Topic,
   ports: FollowerPorts<Owner>,
 ): void {
@@ -152,7 +152,7 @@ export function noteLive<Owner>(
 
 /** Call this for each event of a topic. Returns true if it is only for followers, so that no subscriber may get it. */
 export function hearEvent<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   topic: Topic,
   event: AnyMessage,
   ports: FollowerPorts<Owner>,
@@ -170,7 +170,10 @@ export function hearEvent<Owner>(
 }
 
 /** Repeats the queries that have had no answer. */
-export function tickFollower<Owner>(follower: Follower<Owner>, ports: FollowerPorts<Owner>): void {
+export function tickFollower<Owner>(
+  follower: ChangeFollower<Owner>,
+  ports: FollowerPorts<Owner>,
+): void {
   for (const { groups } of follower.values()) {
     for (const group of groups.values()) {
       if (group.ticks === undefined || ++group.ticks < retryTicks) continue;
@@ -182,7 +185,7 @@ export function tickFollower<Owner>(follower: Follower<Owner>, ports: FollowerPo
 
 /** Takes the answer to a query. */
 export function takeChanges<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   { group, round }: OpenQuery<Owner>,
   result: ChangesResult,
   ports: FollowerPorts<Owner>,
@@ -192,8 +195,8 @@ export function takeChanges<Owner>(
   if (followed === undefined || group.round !== round || group.ticks === undefined) return;
   group.ticks = undefined;
   const isStale = group.isStale || result.hasMore === true;
-  const shared = new Map<string, (Change & Placed)[]>();
-  const joined = new Set<Group<Owner>>();
+  const shared = new Map<string, (Change & Resumable)[]>();
+  const joined = new Set<ReaderGroup<Owner>>();
   for (const reader of [...group.readers]) {
     if (!group.readers.has(reader)) continue;
     leave(followed, reader, key);
@@ -212,7 +215,7 @@ export function takeChanges<Owner>(
 
 /** Takes the failure of a query. Unless it is final, the query is asked again after a while. */
 export function takeFailure<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   { group }: OpenQuery<Owner>,
   failure: unknown,
   ports: FollowerPorts<Owner>,
@@ -230,7 +233,7 @@ const isPlaced = ({ positions }: Reader<unknown>): boolean =>
 
 /** Starts a reader that has a position for each key. Its keys but `answered` go on at once. */
 function start<Owner>(
-  follower: Follower<Owner>,
+  follower: ChangeFollower<Owner>,
   reader: Reader<Owner>,
   answered: string,
   ports: FollowerPorts<Owner>,
@@ -257,8 +260,8 @@ function eventsFor(
   reader: Reader<unknown>,
   key: string,
   { changes }: ChangesResult,
-  shared: Map<string, (Change & Placed)[]>,
-): (Change & Placed)[] {
+  shared: Map<string, (Change & Resumable)[]>,
+): (Change & Resumable)[] {
   const others = changes.length === 0 ? [] : partsOf(reader, key);
   return shared.getOrInsertComputed(joinCursor(others), () =>
     changes.map(([position, change]) => {
@@ -276,7 +279,7 @@ function join<Owner>(
   reader: Reader<Owner>,
   key: string,
   isStale: boolean,
-): Group<Owner> {
+): ReaderGroup<Owner> {
   const { rows } = reader;
   const position = reader.positions.get(key);
   const group = groups.getOrInsertComputed(nameOf({ rows, position }), () => ({
@@ -300,7 +303,7 @@ function leave<Owner>({ groups }: Followed<Owner>, reader: Reader<Owner>, key: s
 
 function askIfDue<Owner>(
   { isLive }: Followed<Owner>,
-  group: Group<Owner>,
+  group: ReaderGroup<Owner>,
   ports: FollowerPorts<Owner>,
 ): void {
   if (!isLive || !group.isStale || group.ticks !== undefined || group.readers.size === 0) return;

@@ -4,7 +4,7 @@ import type { AnyMessage } from "../contract/agent.ts";
 import { indexLimits, type IndexValue, validateIndexValue } from "../contract/index_fields.ts";
 import { type Fields, isFields } from "../data/data.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
-import { entityKeyOf } from "../definitions/entities.ts";
+import { entityKeyOf } from "../contract/entity_key.ts";
 
 export const queryLimits = {
   /** The values of `in`, and those of `all`. */

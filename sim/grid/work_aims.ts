@@ -4,7 +4,6 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AimedFault } from "../../core/config/fault_kinds.ts";
-import { entityKeyOf } from "../../core/definitions/entities.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { answeredNumberOf, requestTagOf } from "../../core/contract/tags.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
@@ -17,6 +16,7 @@ import type { PendingWatch } from "../workload/pending.ts";
 import { type FaultScript, type Letter, WorkDelay } from "./work_delays.ts";
 import { type AwaitedWork, describeWait, keyOf, remark, waitsOf } from "../checks/work_waits.ts";
 import type { DeclaredQuestion } from "../../core/definitions/calls.ts";
+import { entityKeyOf } from "../../core/contract/entity_key.ts";
 
 /** A fault that is armed, and has not triggered yet. */
 interface Armed {

@@ -5,13 +5,14 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { oneOf, perhaps, show } from "../../core/text/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
+import { validateEntityKey } from "../../core/definitions/entities.ts";
 import { bodyFor, dropFromMessage } from "../../core/schema/fields/message.ts";
 import { describeMismatch } from "../../core/schema/schema.ts";
 import { differenceOf } from "../../core/text/difference.ts";
 import { offeredBy } from "./generated/offers.ts";
 import type { ScriptedAgents } from "./scripted_client.ts";
 import { clientNameOfRows } from "../../core/contract/rows.ts";
+import { entityKeyOf } from "../../core/contract/entity_key.ts";
 
 type Agents = ReadonlyMap<string, AgentDefinition>;
 

@@ -4,8 +4,17 @@
 //
 // These functions are sent to threads as source code, so they call each other only through `parts`.
 
-import type { Database } from "../database.ts";
-import type { ListParts } from "./update.ts";
+import type { Database, queryOf } from "../database.ts";
+
+/** What these functions use of the parts in update.ts. */
+export interface IndexParts {
+  readonly fieldsPrefix: string;
+  readonly wordsPrefix: string;
+  readonly queryOf: typeof queryOf;
+  readonly sqlOfCollection: typeof sqlOfCollection;
+  indexPrefixOf(collection: string): string;
+  collectionOfIndexRow(key: string): string | undefined;
+}
 
 /** The SQL for the tables of a collection. SQLite ignores the case of a name, so a capital gets a sign. */
 export function sqlOfCollection(sql: string, collection: string): string {
@@ -14,7 +23,7 @@ export function sqlOfCollection(sql: string, collection: string): string {
 }
 
 /** The parts and the database with which the functions of this folder work on one index. */
-export function inIndex<Parts extends ListParts>(
+export function inIndex<Parts extends IndexParts>(
   parts: Parts,
   database: Database,
   collection: string | undefined,
@@ -30,7 +39,7 @@ export function inIndex<Parts extends ListParts>(
 }
 
 /** The collections that have tables, or rows from which tables follow. */
-export function collectionsIn(parts: ListParts, database: Database): string[] {
+export function collectionsIn(parts: IndexParts, database: Database): string[] {
   const tables = "select name from sqlite_schema where name glob 'rows_*$list_field'";
   const names = new Set(
     parts.queryOf(database, tables)()

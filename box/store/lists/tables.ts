@@ -13,7 +13,14 @@
 // These functions are sent to threads as source code, so they must be self-contained.
 
 import type { Database } from "../database.ts";
-import type { ListParts } from "./update.ts";
+import type { collectionsIn, IndexParts, inIndex } from "./indexes.ts";
+
+/** What these functions use of the parts in update.ts. */
+interface TableParts extends IndexParts {
+  readonly collectionsIn: typeof collectionsIn;
+  readonly inIndex: typeof inIndex;
+  readonly createIndexTables: typeof createIndexTables;
+}
 
 export const listLayout = {
   /** Fields with higher ids get a column only once they are sortable, and only an order uses it. */
@@ -43,7 +50,7 @@ export function hasListTables(database: Database): boolean {
 }
 
 /** Creates empty tables for all indexes, in place of any that exist. */
-export function createListTables(parts: ListParts, database: Database): void {
+export function createListTables(parts: TableParts, database: Database): void {
   const collections = parts.collectionsIn(parts, database);
   for (const collection of [undefined, ...collections]) {
     parts.createIndexTables(...parts.inIndex(parts, database, collection));
@@ -58,7 +65,7 @@ export function createListTables(parts: ListParts, database: Database): void {
  * Creates the empty tables of one index. A tally's `checksum` is the negative of its count, or for a
  * token the sum of its ids.
  */
-export function createIndexTables(parts: ListParts, database: Database): void {
+export function createIndexTables(parts: TableParts, database: Database): void {
   for (const name of ["field", "entity", "value", "tally", "text", "token", "build"]) {
     database.exec(`drop table if exists list_${name}`);
   }

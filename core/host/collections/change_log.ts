@@ -8,7 +8,7 @@
 import { logNameOf } from "../../contract/owned_keys.ts";
 import { readJson } from "../../data/json.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
-import type { Position } from "../../messages/changes.ts";
+import type { ChangePosition } from "../../messages/changes.ts";
 import type { Interval } from "../../store_index.ts";
 import type { HandlerRows } from "./array_rows.ts";
 import type { LogSizes } from "../store/rules.ts";
@@ -63,14 +63,14 @@ export class ChangeLog {
    * The position of a reader that has had the changes up to `place`. It names the end of the log too, since the reader has
    * the rows as they are now.
    */
-  positionAt(place: LogPlace): Position {
+  positionAt(place: LogPlace): ChangePosition {
     const { end } = this;
     const isEnd = place.chunk === end.chunk && place.count === end.count;
     return isEnd ? formatPlace(end) : `${formatPlace(end)}.${place.chunk}.${place.count}`;
   }
 
   /** Where a reader goes on; undefined if the log has lost some of its changes, or has other ones. */
-  placeOf(position: Position): Omit<LogPlace, "mark"> | undefined {
+  placeOf(position: ChangePosition): Omit<LogPlace, "mark"> | undefined {
     const [, chunk, count, mark, ownChunk = chunk, ownCount = count] =
       /^(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
     if (mark === undefined) return undefined;

@@ -10,7 +10,6 @@ import {
   timeLimits,
 } from "../../contract/time_limit.ts";
 import { hashText } from "../../data/digest.ts";
-import { entityKeyOf } from "../../definitions/entities.ts";
 import { isInspection } from "../../messages/inspection.ts";
 import type { Envelope } from "../../messages/envelope.ts";
 import { type DeferredMail, deferredMs } from "../deferred_mail.ts";
@@ -20,6 +19,7 @@ import type { Handler, Step } from "../step.ts";
 import { attemptTimer } from "../work/activities.ts";
 import { parseTimerKey } from "../work/entities.ts";
 import { findWork, questionId, workTimer } from "../work/work.ts";
+import { entityKeyOf } from "../../contract/entity_key.ts";
 
 /** The multiplier of Fibonacci hashing, which spreads small counters over the 32-bit call ids. */
 const spread = 0x9e3779b1;

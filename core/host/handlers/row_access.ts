@@ -117,7 +117,7 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     return rows.touched.textOf(this.#name, id) ?? rows.get(this.#name, position);
   }
 
-  /** Counts a row as touched, also if there is none. */
+  /** Counts a row as touched, whether it exists or not. */
   #decode(rows: HandlerRows, id: RowId, text: string | undefined): Fields | undefined {
     rows.touched.add(this.#name, id, text);
     try {

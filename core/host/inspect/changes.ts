@@ -10,10 +10,10 @@ import { messageOf, unlessThrown } from "../../error.ts";
 import {
   type Change,
   changeLimits,
+  type ChangePosition,
   type ChangesQuery,
   type ChangesResult,
   lostPosition,
-  type Position,
 } from "../../messages/changes.ts";
 import { missed } from "../../messages/events.ts";
 import { invalidAt } from "../../messages/failure.ts";
@@ -30,7 +30,7 @@ import { InspectionRefusal } from "./refusal.ts";
 /** The most changes of one result. */
 const changesMax = 256;
 
-type Changes = [after: Position, change: Change][];
+type Changes = [after: ChangePosition, change: Change][];
 
 /** @throws {Refusal} if the agent has no such collection, or that has no `feed`. */
 export function changesOf(step: Step, query: ChangesQuery): ChangesResult {
@@ -44,7 +44,7 @@ export function changesOf(step: Step, query: ChangesQuery): ChangesResult {
 /** The position of each entity of a list, for a subscription that goes on from its page; undefined if none can. */
 export function positionsOf(
   collection: ListedCollection,
-): (readonly [key: string, Position])[] | undefined {
+): (readonly [key: string, ChangePosition])[] | undefined {
   const { name, owners = [], hasFeed } = collection;
   if (!hasFeed || owners.length === 0 || owners.length > changeLimits.keys) return undefined;
   return owners.map((key) => {

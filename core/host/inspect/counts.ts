@@ -14,7 +14,7 @@ import { type Found, sharedProblems } from "./pages.ts";
 import { type StepTotals, totalsOf } from "./totals.ts";
 import { requirePlaced } from "./unplaced.ts";
 import type { ListedCollection } from "./listed_collection.ts";
-import type { Listed } from "./row_ranges.ts";
+import type { ListSubject } from "./row_ranges.ts";
 
 /** What the shards so far have counted. With `resume`, no further shard is asked in this step. */
 export type Counted = Results["ovid.count"] & Pick<Found<never>, "problems">;
@@ -32,7 +32,7 @@ interface Counter {
 export function countEntities(
   step: Step,
   question: Inspections["ovid.count"],
-  { collection, ranges }: Listed,
+  { collection, ranges }: ListSubject,
   { shard, shards, found }: Relay = { shard: 0, shards: 1 },
 ): Counted & { readonly reads?: ListReads | undefined } {
   const { by, sum, resume } = question;

@@ -15,12 +15,12 @@ import type { ListedCollection } from "./listed_collection.ts";
 import { limitsOf, type ListPart, problemsOf } from "./lists.ts";
 import { scanOf } from "./matches.ts";
 import { type Found, mergeFound, sharedProblems, streamItems } from "./pages.ts";
-import type { FoundRow, RowRanges } from "./row_ranges.ts";
+import type { RangeItem, RowRanges } from "./row_ranges.ts";
 import { findUnplaced } from "./unplaced.ts";
 import { positionsOf } from "./changes.ts";
 import { mergePositions } from "../../messages/changes.ts";
 
-export interface RowList {
+export interface RowListing {
   readonly collection: ListedCollection;
   /** Undefined if the list needs the index. */
   readonly ranges: RowRanges | undefined;
@@ -31,7 +31,7 @@ export interface RowList {
 }
 
 /** Finds this shard's rows for one page of a list, and merges them with `earlier`. */
-export function listRows(step: Step, list: RowList): ListPart {
+export function listRows(step: Step, list: RowListing): ListPart {
   const { collection: { reads }, ranges, question, earlier } = list;
   const { from, limit } = limitsOf(question);
   const itemOf = itemMakerOf(step, list);
@@ -52,8 +52,8 @@ export function listRows(step: Step, list: RowList): ListPart {
 
 function findInIndex(
   step: Step,
-  { collection, question, earlier }: RowList,
-  itemOf: (row: FoundRow) => ListItem,
+  { collection, question, earlier }: RowListing,
+  itemOf: (row: RangeItem) => ListItem,
   shorten: (item: ListItem) => ListItem,
 ): { readonly found: Found<ListItem>; readonly isOutOfBudget: boolean } {
   const index = new IndexReader(step, collection);
@@ -80,7 +80,7 @@ function findInIndex(
 }
 
 /** Returns a function that makes the item of a page. A row that cannot be read fails alone. */
-function itemMakerOf(step: Step, list: RowList): (row: FoundRow) => ListItem {
+function itemMakerOf(step: Step, list: RowListing): (row: RangeItem) => ListItem {
   const { collection, collection: { name }, question: { onlyKeys }, wantsTexts } = list;
   const { rows } = dataOf(step);
   /** The last owner. Its rows often follow one another. */

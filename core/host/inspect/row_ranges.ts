@@ -24,7 +24,7 @@ import type { StepTotals } from "./totals.ts";
 import { messageOf } from "../../error.ts";
 
 /** A row of a page, with its text if that was read with its key; or an entity's head, with why it is lost. */
-export type FoundRow = readonly [rowKey: string, text?: string | Error | undefined];
+export type RangeItem = readonly [rowKey: string, text?: string | Error | undefined];
 
 /** How many entities one step visits, and how many rows it counts one by one. */
 const stepMax = { owners: 256, rows: 4096 };
@@ -70,7 +70,7 @@ export class RowRanges {
   }
 
   /** The rows from a place on. `limit` is about how many are wanted. */
-  *items(from: string, limit: number): ItemStream<FoundRow> {
+  *items(from: string, limit: number): ItemStream<RangeItem> {
     const isDescending = this.order[0]?.isDescending ?? false;
     const { name } = this.#collection;
     let visited = 0;
@@ -174,14 +174,14 @@ export class RowRanges {
 }
 
 /** What a question is about: the entities, unless it has a collection. */
-export interface Listed {
+export interface ListSubject {
   readonly collection?: ListedCollection;
   /** Set if its rows can be read without an index. */
   readonly ranges?: RowRanges | undefined;
 }
 
 /** @throws {Refusal} if the agent lacks the collection. */
-export function listedOf(step: Step, question: Question): Listed {
+export function listedOf(step: Step, question: Question): ListSubject {
   if (question.rows === undefined) return {};
   const collection = new ListedCollection(step, question.rows, question);
   return { collection, ranges: RowRanges.of(step, collection, question) };

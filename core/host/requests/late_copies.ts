@@ -11,10 +11,10 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import { optionsOf, receiptType, type RequestTag } from "../../contract/tags.ts";
-import { entityKeyOf } from "../../definitions/entities.ts";
 import type { Step } from "../step.ts";
 import { questionNote } from "../work_rules.ts";
 import { recordRequest } from "./retention.ts";
+import { entityKeyOf } from "../../contract/entity_key.ts";
 
 /** How many later questions a {@linkcode questionNote} lists. */
 const laterMax = 100;

@@ -8,13 +8,13 @@
 // The queues are volatile. After a start, those of an entity are rebuilt from its stored questions
 // when one of them is to be sent, and each question gets its receipt again.
 
-import { entityKeyOf } from "../../definitions/entities.ts";
 import { ownValue } from "../../data/record.ts";
 import { isListing } from "../../messages/inspection.ts";
 import type { DurableQuestion } from "../records/ledger.ts";
 import { agendaOf, dataOf, type QuestionTurns, type Step, type Turn } from "../step.ts";
 import { isTaken } from "./probes.ts";
 import { findWork, questionId, questionPrefix, workTimer } from "./work.ts";
+import { entityKeyOf } from "../../contract/entity_key.ts";
 
 /** How many stored questions of an entity one handler reads. */
 const readAtOnce = 1000;

@@ -1,7 +1,6 @@
 // Makes story entries from the notes of hosts, operators and the simulator.
 
 import { fieldsOf } from "../../../core/data/record.ts";
-import { entityKeyOf } from "../../../core/definitions/entities.ts";
 import { abandonedEvent } from "../../../core/host/reports.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 import { stuckNote } from "../../../core/workflow/runner.ts";
@@ -14,6 +13,7 @@ import {
 import { formatValue, type NarratedEntity } from "./entry.ts";
 import type { Log } from "./log.ts";
 import { describeStuck } from "./workflow_words.ts";
+import { entityKeyOf } from "../../../core/contract/entity_key.ts";
 
 /** The notes that explain why a handler has not run, or why a state has changed without one. */
 const warnings = [

@@ -6,7 +6,6 @@ import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { outline, wholeState } from "../../../core/data/outline.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { entityKeyOf } from "../../../core/definitions/entities.ts";
 import { continuesWork } from "../../../core/host/work/durable_questions.ts";
 import { askOptionsOf } from "../../../core/definitions/strict.ts";
 import type { Fault } from "../../../core/messages/envelope.ts";
@@ -49,6 +48,7 @@ import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
 import type { ContextCall, TracedCall, Tracer } from "./traced.ts";
 import { Triggers } from "./triggers.ts";
 import { questionName } from "../../../core/definitions/calls.ts";
+import { entityKeyOf } from "../../../core/contract/entity_key.ts";
 
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;

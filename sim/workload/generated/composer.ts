@@ -1,7 +1,6 @@
 // Makes the message of a request whose type and receiver are chosen.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { entityKeyOf } from "../../../core/definitions/entities.ts";
 import { randomInteger } from "../../../core/random.ts";
 import type { FieldValues } from "../values/attempts.ts";
 import type { Scalar, ScalarSlot, ValueSupply } from "../values/scalars.ts";
@@ -9,6 +8,7 @@ import type { KnownEntity, RequestTarget } from "./knowledge.ts";
 import { isStart, type Offer } from "./offers.ts";
 import type { Referent } from "./references.ts";
 import { type Anchor, Recall, type RequestSources } from "./recall.ts";
+import { entityKeyOf } from "../../../core/contract/entity_key.ts";
 
 export interface GeneratedRequest extends RequestTarget {
   readonly offer: Offer;

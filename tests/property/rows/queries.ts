@@ -61,7 +61,7 @@ export class Queries {
     const rows = pick(random, [...collections, "log"]);
     const keys = [...owners.keys()];
     const key = pick(random, keys.slice(0, random() < 0.6 ? 2 : undefined));
-    const some = { in: [key, "nobody", ...keys.filter(() => random() < 0.3)] };
+    const some = { in: [key, "absent", ...keys.filter(() => random() < 0.3)] };
     const hasIndex = this.#hasIndex(rows);
     const where = pick(random, [{}, {}, { key }, { key: { in: [key] } }, { key: some }]);
     if (hasIndex && random() < 0.05) where.key = { not: key };
