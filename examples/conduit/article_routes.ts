@@ -2,8 +2,7 @@
 
 import { Hono } from "hono";
 import { z } from "zod";
-import { text } from "./articles.ts";
-import { draft } from "./comments.ts";
+import { comment, text } from "./articles.ts";
 import { type Call, type Env, me, parse, read, refuse } from "./http.ts";
 import { type Filter, withSlug } from "./store.ts";
 import { idsMax } from "./users.ts";
@@ -33,10 +32,6 @@ async function withAuthors<T extends Written>(c: Call, items: readonly T[]) {
 function showArticles(c: Call, articles: readonly (Written & { id: string })[]) {
   const liked = new Set(c.var.viewer?.favorites);
   return withAuthors(c, articles.map(({ id, ...rest }) => ({ ...rest, favorited: liked.has(id) })));
-}
-
-function showComments(c: Call, comments: readonly (Written & { article: string })[]) {
-  return withAuthors(c, comments.map(({ article: _, ...rest }) => rest));
 }
 
 async function page(c: Call, filter: Filter) {
@@ -85,7 +80,7 @@ articleRoutes.put("/articles/:slug", async (c) => {
 });
 
 articleRoutes.delete("/articles/:slug", async (c) => {
-  await c.var.store.removeArticle((await findOwn(c)).id);
+  await c.var.store.articles.ask({ type: "remove", article: (await findOwn(c)).id });
   return c.body(null, 204);
 });
 
@@ -101,24 +96,32 @@ articleRoutes.on(["POST", "DELETE"], "/articles/:slug/favorite", async (c) => {
 articleRoutes.get("/articles/:slug/comments", async (c) => {
   const { id } = await find(c);
   const comments = await c.var.store.commentsOn(id, parse(commentPaging, c.req.query()));
-  return c.json({ comments: await showComments(c, comments) });
+  return c.json({ comments: await withAuthors(c, comments) });
 });
 
 articleRoutes.post("/articles/:slug/comments", async (c) => {
   const author = me(c).id;
   const { id: article } = await find(c);
-  const { body } = await read(c, "comment", draft.pick({ body: true }));
-  const added = await c.var.store.addComment({ article, author, body });
-  return c.json({ comment: (await showComments(c, [added]))[0] });
+  const { body } = await read(c, "comment", comment.pick({ body: true }));
+  const added = await c.var.store.articles.ask({
+    type: "addComment",
+    article,
+    comment: { author, body },
+  });
+  if (added.comment === undefined) refuse(404, "article", "not found");
+  return c.json({ comment: (await withAuthors(c, [added.comment]))[0] });
 });
 
 articleRoutes.delete("/articles/:slug/comments/:comment", async (c) => {
   const user = me(c).id;
-  const { id } = await find(c);
+  const { id: article } = await find(c);
   const { comment } = parse(z.object({ comment: integer }), c.req.param());
-  const { note } = await c.var.store.comments.ask({ type: "get", comment });
-  if (note?.article !== id) refuse(404, "comment", "not found");
-  if (note.author !== user) refuse(403, "comment", "forbidden");
-  await c.var.store.comments.ask({ type: "remove", comment });
+  const { refusal } = await c.var.store.articles.ask({
+    type: "removeComment",
+    article,
+    comment,
+    user,
+  });
+  if (refusal) refuse(refusal === "forbidden" ? 403 : 404, "comment", refusal);
   return c.body(null, 204);
 });

@@ -1,4 +1,4 @@
-// One entity for each article. It only counts its favorites, so a popular article is as small as any other.
+// One entity for each article. It counts its favorites, and its comments are rows, so its state stays small.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
@@ -11,6 +11,11 @@ export const text = z.object({
 });
 const draft = text.extend({ slug: z.string().max(300), author: z.string().max(100) });
 const post = draft.extend({ id: z.string(), createdAt: z.number(), updatedAt: z.number() });
+export const comment = z.object({
+  author: z.string().max(100),
+  body: z.string().min(1).max(10_000),
+});
+const dated = comment.extend({ createdAt: z.number() });
 const key = z.object({ article: z.string() });
 const state = z.object({ post: post.optional(), favoritesCount: z.int().default(0) });
 
@@ -22,15 +27,36 @@ export default defineAgent({
     edit: key.extend({ changes: draft.omit({ author: true }).partial() }),
     remove: key,
     addFavorites: key.extend({ by: z.int() }),
+    addComment: key.extend({ comment }),
+    added: z.object({ comment: dated.extend({ id: z.int() }).optional() }),
+    removeComment: key.extend({ comment: z.int(), user: z.string() }),
+    removed: z.object({ refusal: z.enum(["not found", "forbidden"]).optional() }),
     get: key,
     state,
     getPreview: key,
     preview: state.extend({ post: post.omit({ body: true }).optional() }),
   },
-  requests: { publish: null, edit: null, remove: null, addFavorites: null },
+  requests: {
+    publish: null,
+    edit: null,
+    remove: null,
+    addFavorites: null,
+    addComment: "added",
+    removeComment: "removed",
+  },
   queries: { get: "state", getPreview: "preview" },
-  fromClients: ["publish", "edit", "remove", "get", "getPreview"],
+  fromClients: [
+    "publish",
+    "edit",
+    "remove",
+    "addComment",
+    "removeComment",
+    "get",
+    "getPreview",
+    "rows.comments",
+  ],
   durable: state,
+  rows: { comments: { schema: dated } },
   index: ({ post }) => ({
     id: post?.id,
     slug: post?.slug,
@@ -51,6 +77,17 @@ export default defineAgent({
     remove: (_, __, ctx) => ctx.delete(),
     addFavorites({ durable }, { by }, ctx) {
       if (durable.post) ctx.update({ favoritesCount: durable.favoritesCount + by });
+    },
+    addComment({ durable }, { comment }, ctx) {
+      if (!durable.post) return {};
+      const row = { ...comment, createdAt: ctx.wallNow };
+      return { comment: { ...row, id: ctx.rows.comments.add(row) } };
+    },
+    removeComment(_, { comment, user }, { rows }) {
+      const author = rows.comments.get(comment)?.author;
+      if (author !== user) return { refusal: author === undefined ? "not found" : "forbidden" };
+      rows.comments.delete(comment);
+      return {};
     },
     get: ({ durable }) => durable,
     getPreview: ({ durable }) => durable,

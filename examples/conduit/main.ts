@@ -8,7 +8,6 @@ import { Store } from "./store.ts";
 const store = new Store(
   new AgentClient({ agent: "users", boxes: grid.agents.users.boxes }),
   new AgentClient({ agent: "articles", boxes: grid.agents.articles.boxes }),
-  new AgentClient({ agent: "comments", boxes: grid.agents.comments.boxes }),
 );
 
 Deno.serve({

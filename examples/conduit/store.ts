@@ -1,9 +1,7 @@
 // Conduit's queries, and the changes that take more than one call. All types come from the agents' files.
 
-import { randomInt } from "node:crypto";
 import { type AgentClient, type AnsweredList, OperationError } from "ovid/client";
 import type articleAgent from "./articles.ts";
-import type commentAgent from "./comments.ts";
 import type userAgent from "./users.ts";
 
 type Paging = { readonly offset: number; readonly limit: number };
@@ -22,7 +20,6 @@ export class Store {
   constructor(
     readonly users: AgentClient<typeof userAgent>,
     readonly articles: AgentClient<typeof articleAgent>,
-    readonly comments: AgentClient<typeof commentAgent>,
   ) {}
 
   async account(where: { email: string } | { username: string }) {
@@ -86,35 +83,14 @@ export class Store {
     return toggle(article, isOn);
   }
 
-  async removeArticle(article: string) {
-    await this.articles.ask({ type: "remove", article });
-    while (true) {
-      const { entities, next } = await this.comments.list({ where: { article } });
-      await Promise.all(
-        entities.map(({ key }) => this.comments.ask({ type: "remove", comment: Number(key) })),
-      );
-      if (next === undefined) return;
-    }
-  }
-
-  async commentsOn(article: string, paging: Paging) {
-    const where = { article };
-    const page = await this.comments.list({
-      where,
-      orderBy,
+  async commentsOn(key: string, paging: Paging) {
+    const page = await this.articles.list({
+      rows: "comments",
+      key,
+      orderBy: { id: "desc" },
       ...paging,
-      ask: { type: "get" },
-      partial: true,
     });
-    return answersOf(page).flatMap(({ note }) => note ?? []);
-  }
-
-  /** RealWorld names a comment by an integer, so this draws one that is free. */
-  async addComment(draft: { article: string; author: string; body: string }) {
-    while (true) {
-      const { note } = await this.comments.ask({ type: "add", comment: randomInt(2 ** 31), draft });
-      if (note) return note;
-    }
+    return page.rows.map(({ id, row }) => ({ id, ...row }));
   }
 }
 

@@ -31,7 +31,6 @@ class Site {
     this.store = new Store(
       counted(grid.client("users", options)),
       counted(grid.client("articles", options)),
-      counted(grid.client("comments", options)),
     );
     this.#app = createApp(this.store, "a secret for the tests of Conduit");
   }
@@ -148,7 +147,11 @@ async function articles(site: Site) {
 async function popularity(site: Site) {
   const { id: article = "", author = "" } = await site.store.article({ slug: "mate" }) ?? {};
   await times(1100, (n) => site.store.favorite(`fan${n}`, article, true));
-  await times(1100, () => site.store.addComment({ article, author, body: "Yes" }));
+  await times(
+    1100,
+    () =>
+      site.store.articles.ask({ type: "addComment", article, comment: { author, body: "Yes" } }),
+  );
   for (const [method, favoritesCount] of [["POST", 1101], ["DELETE", 1100]]) {
     const { article } = await site.send(`bob ${method} /articles/mate/favorite`);
     assertObjectMatch(article, { favoritesCount, favorited: method === "POST" });
@@ -156,7 +159,7 @@ async function popularity(site: Site) {
   assertEquals((await site.send("- GET /articles/mate/comments")).comments.length, 1000);
   assertEquals((await site.send("- GET /articles/mate/comments?offset=1000")).comments.length, 101);
   assertEquals(await site.send("ann DELETE /articles/mate"), { status: 204 });
-  assertEquals(await site.store.comments.count(), 0);
+  assertEquals(await site.store.articles.count({ rows: "comments" }), 0);
 }
 
 async function limits(site: Site) {
@@ -171,7 +174,7 @@ async function limits(site: Site) {
   await site.refuses("422 following", "dee POST /profiles/ann/follow");
   await site.refuses("422 favorites", "dee POST /articles/number-1/favorite");
   assertEquals((await site.send("dee GET /articles/feed")).articlesCount, 1000);
-  await site.store.removeArticle("7");
+  await articles.ask({ type: "remove", article: "7" });
   assertEquals((await site.send("dee POST /articles/number-1/favorite")).status, 200);
   assertEquals((await site.send("- GET /articles?favorited=dee")).articlesCount, 1000);
   assertEquals((await site.send("- GET /articles?offset=10000")).articles, []);
