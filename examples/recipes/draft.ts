@@ -6,7 +6,7 @@ import notes from "./note.ts";
 
 export default defineWorkflow({
   type: "draft",
-  input: z.object({ owner: z.string(), text: z.string().max(10_000), at: z.number() }),
+  input: z.object({ owner: z.string().max(100), text: z.string().max(10_000), at: z.number() }),
   output: z.null(),
   calls: { notes },
   index: ({ owner }) => ({ owner }),
@@ -14,7 +14,7 @@ export default defineWorkflow({
     yield* flow.sleep(at - flow.wallNow);
     const note = `draft-${flow.random().toString(36).slice(2)}`;
     // With the shield, a cancelled run ends only once its note exists, so an erasure finds that note.
-    yield* flow.shield(flow.ask("notes", { type: "save", note, contents: { owner, text } }));
+    yield* flow.shield(flow.ask("notes", { type: "save", owner, note, text }));
     return null;
   },
 });

@@ -1,4 +1,4 @@
-// Erases the users who have closed their accounts, with their drafts and notes. Each round removes one page, and restarts.
+// Erases the users who have closed their accounts, with their drafts and notes. Each round removes a page of drafts or one user, and restarts.
 
 import { defineWorkflow, type FlowOf } from "ovid";
 import { z } from "zod";
@@ -29,11 +29,8 @@ export default defineWorkflow({
 function* eraseSome(flow: Flow, owner: string) {
   const { entities: runs } = yield* flow.list("drafts", { where: { owner } });
   if (runs.length > 0) return yield* flow.all(runs.map(({ key }) => deleteDraft(flow, key)));
-  const { entities } = yield* flow.list("notes", { where: { owner } });
-  if (entities.length === 0) return yield* flow.ask("users", { type: "erase", user: owner });
-  yield* flow.all(
-    entities.map(({ key }) => flow.ask("notes", { type: "save", note: key, contents: null })),
-  );
+  yield* flow.ask("notes", { type: "erase", owner });
+  yield* flow.ask("users", { type: "erase", user: owner });
 }
 
 function* deleteDraft(flow: Flow, key: string) {

@@ -1,29 +1,26 @@
-// A note that its owner can find by its words.
+// The notes of one user, as rows that can be found by their words.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
+const owner = z.string().max(100);
 const note = z.string().regex(/^[\w-]{1,100}$/);
-const contents = z.object({ owner: z.string(), text: z.string().max(10_000) }).nullable();
+const text = z.string().max(10_000);
 
 export default defineAgent({
-  type: "note",
-  keyedBy: "note",
+  type: "notes",
+  keyedBy: "owner",
   protocol: {
-    save: z.object({ note, contents }),
-    get: z.object({ note }),
-    saved: z.object({ contents }),
+    save: z.object({ owner, note, text }),
+    remove: z.object({ owner, note }),
+    erase: z.object({ owner }),
   },
-  requests: { save: null },
-  queries: { get: "saved" },
-  durable: z.object({ contents: contents.default(null) }),
-  index: ({ contents }) => ({ owner: contents?.owner }),
-  search: ({ contents }) => contents?.text ?? "",
+  requests: { save: null, remove: null, erase: null },
+  durable: z.object({}),
+  rows: { notes: { schema: z.object({ text }), search: ({ text }) => text } },
   on: {
-    save(_state, { contents }, ctx) {
-      if (contents === null) ctx.delete();
-      else ctx.update({ contents });
-    },
-    get: ({ durable }) => durable,
+    save: (_, { note, text }, { rows }) => rows.notes.put(note, { text }),
+    remove: (_, { note }, { rows }) => void rows.notes.delete(note),
+    erase: (_, __, ctx) => ctx.delete(),
   },
 });

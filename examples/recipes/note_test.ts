@@ -4,20 +4,18 @@ import note from "./note.ts";
 
 Deno.test("a user finds their own notes by the words that those have now", () => {
   const notes = rig(note);
-  const save = (note: string, contents: { owner: string; text: string } | null) =>
-    notes.request("web", { type: "save", note, contents });
-  function find(owner: string, typed: string) {
-    const { entities } = notes.list({ where: { owner }, search: typed });
-    return entities.map(({ key }) => key);
-  }
-  save("n1", { owner: "ann", text: "Green tea at the café" });
-  save("n2", { owner: "ann", text: "Tea for the team" });
-  save("n3", { owner: "bob", text: "Green tea" });
+  const save = (owner: string, note: string, text: string) =>
+    notes.request("web", { type: "save", owner, note, text });
+  const find = (key: string, search: string) =>
+    notes.list({ rows: "notes", key, search }).rows.map(({ id }) => id);
+  save("ann", "n1", "Green tea at the café");
+  save("ann", "n2", "Tea for the team");
+  save("bob", "n3", "Green tea");
   assertEquals(find("ann", "cafe gre"), ["n1"]);
 
-  save("n1", { owner: "ann", text: "Coffee" });
+  save("ann", "n1", "Coffee");
   notes.restart();
   assertEquals(find("ann", "tea"), ["n2"]);
-  save("n2", null);
+  notes.request("web", { type: "remove", owner: "ann", note: "n2" });
   assertEquals(find("ann", "tea"), []);
 });

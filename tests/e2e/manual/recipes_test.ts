@@ -39,7 +39,7 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
   await users.ask({ type: "register", user: "bob", password: { salt: "", hash: "" } });
   await Promise.all(
     ["bob", ...Array(120).fill("ann")].map((owner, at) =>
-      notes.ask({ type: "save", note: `n${at}`, contents: { owner, text: diaries[owner] } })
+      notes.ask({ type: "save", note: `n${at}`, owner, text: diaries[owner] })
     ),
   );
   for (const [key, owner, at] of [["d1", "ann", 0], ["d2", "ann", 1e15], ["d3", "bob", 1e15]]) {
@@ -47,7 +47,7 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
   }
   await eventually(
     "the due draft is a note",
-    async () => await notes.count({ search: "xylo" }) === 121,
+    async () => await notes.count({ rows: "notes", search: "xylo" }) === 121,
   );
   assertEquals([diaries.ann, "open sesame"].map(isOnDisk), [true, false]);
 
@@ -60,7 +60,10 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
   const input = { closedBefore: Date.now() + 1000 };
   assertEquals((await erasures.ask({ type: "start", key: "e", input, wait: true })).status, "done");
   assertEquals((await drafts.list()).entities.map(({ key }) => key), ["d3"]);
-  assertEquals([await notes.count({ search: "xylo" }), await notes.count()], [0, 1]);
+  assertEquals([
+    await notes.count({ rows: "notes", search: "xylo" }),
+    await notes.count({ rows: "notes" }),
+  ], [0, 1]);
   assertEquals([(await ovid(["compact", grid])).code, await users.count()], [0, 1]);
   assertEquals([diaries.ann, diaries.bob].map(isOnDisk), [false, true]);
 });
