@@ -5,10 +5,9 @@ import type report from "./report.ts";
 import type ticket from "./ticket.ts";
 
 export default {
-  async sendReply(messageId, { state }) {
-    const { mails } = await state();
-    const recipients = new Set(mails.flatMap(({ from }) => from ?? []));
-    console.error(`Reply ${messageId} goes to ${recipients.size} of the tenant's customers`);
+  async sendReply(text, { state }) {
+    const { senders } = await state();
+    console.error(`A reply of ${text.length} characters goes to ${senders.length} customers`);
     return null;
   },
   sendReport(report) {

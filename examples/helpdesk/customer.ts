@@ -33,13 +33,14 @@ export default defineScriptedClient({
     for (const number of client.pick([[1, 2, 1], [2, 1, 2]])) {
       yield* client.ask("tickets", mail(first, number));
     }
-    const { found } = yield* client.ask("tickets", { type: "get", tenant, ticket: first });
-    const order = found?.mails.filter(({ from }) => from).map(({ sentAt }) => sentAt).join();
+    const thread = { rows: "mails", key: first, orderBy: { sentAt: "asc" } } as const;
+    const { rows } = yield* client.list("tickets", thread);
+    const order = rows.filter(({ row }) => row.from).map(({ row }) => row.sentAt).join();
     if (order !== "1,2") throw new Error(`${first} has the mails ${order}, expected 1,2`);
 
     yield* client.ask("tickets", { type: "reply", tenant, ticket: first, text: "Open tray 2" });
     yield* client.ask("tickets", { type: "change", tenant, ticket: first, status: "solved" });
-    // The suggestion for the next ticket reads the solved one. Customers of both tenants write to "shared".
+    // The suggestion for the next ticket offers that reply. Customers of both tenants write to "shared".
     const ticket = client.pick([client.uuid(), "shared"]);
     yield* client.ask("tickets", {
       ...mail(ticket, 3),

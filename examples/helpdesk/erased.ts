@@ -17,7 +17,8 @@ export default defineInvariant({
     for (const [person, { status }] of view.entities(erasure)) {
       if (status !== "done") continue;
       for (const [key, state] of view.entities(ticket)) {
-        if (JSON.stringify(state).includes(person)) throw new Error(`ticket ${key} has ${person}`);
+        const text = JSON.stringify([state, view.rows(ticket, key, "mails")]);
+        if (text.includes(person)) throw new Error(`ticket ${key} has ${person}`);
       }
       for (const [key, run] of runs) {
         if (run.includes(person)) throw new Error(`suggestion ${key} has ${person}`);

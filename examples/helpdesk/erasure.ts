@@ -7,8 +7,6 @@ import tickets, { name } from "./ticket.ts";
 
 const calls = { tickets, suggestions };
 
-type Flow = FlowOf<{ calls: typeof calls }>;
-
 export default defineWorkflow({
   type: "erasure",
   input: z.object({ tenant: name, person: name.toLowerCase() }),
@@ -18,30 +16,21 @@ export default defineWorkflow({
   fromClients: ["start"],
   calls,
   *run(flow, { tenant, person }) {
-    const where = { tenant, senders: person };
-    const keys = (yield* flow.list("tickets", { where, fields: [] })).entities.map(({ key }) =>
-      key
-    );
-    if (keys.length === 0) return null;
+    const where = { tenant, from: person };
+    const { rows } = yield* flow.list("tickets", { rows: "mails", where, limit: 50 });
+    if (rows.length === 0) return null;
     // The tickets go first. A run that reads one of them later finds nothing to copy.
-    yield* flow.all(
-      keys.map((ticket) => flow.ask("tickets", { type: "forget", tenant, ticket, person })),
-    );
-    yield* deleteReaders(flow, keys);
+    const mails = rows.map(({ key, id }) => ({ tenant, ticket: key, messageId: `${id}` }));
+    yield* flow.all(mails.map((mail) => flow.ask("tickets", { type: "forget", ...mail })));
+    const ticket = { in: rows.map(({ key }) => key) };
+    const { entities } = yield* flow.list("suggestions", { where: { ticket } });
+    yield* flow.all(entities.map(({ key }) => deleteSuggestion(flow, key)));
+    // The restart also drops this run's copy of the mails.
     return yield* flow.restart({ tenant, person });
   },
 });
 
-function* deleteReaders(flow: Flow, keys: string[]) {
-  while (true) {
-    const where = { reads: { in: keys } };
-    const { entities } = yield* flow.list("suggestions", { where, fields: [] });
-    if (entities.length === 0) return;
-    yield* flow.all(entities.map(({ key }) => deleteSuggestion(flow, key)));
-  }
-}
-
-function* deleteSuggestion(flow: Flow, key: string) {
+function* deleteSuggestion(flow: FlowOf<{ calls: typeof calls }>, key: string) {
   yield* flow.ask("suggestions", { type: "cancel", key });
   yield* flow.ask("suggestions", { type: "result", key });
   yield* flow.ask("suggestions", { type: "workflow.delete", key });

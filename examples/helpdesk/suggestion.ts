@@ -2,7 +2,7 @@
 
 import { defineWorkflow, type FlowOf } from "ovid";
 import { z } from "zod";
-import tickets, { isReply, name, refusal, text } from "./ticket.ts";
+import tickets, { name, refusal, text } from "./ticket.ts";
 
 export const EXPIRE_MS = 24 * 3_600_000;
 
@@ -10,23 +10,17 @@ const calls = { tickets };
 
 export default defineWorkflow({
   type: "suggestion",
-  input: z.object({ tenant: name, ticket: name, similar: name.optional() }),
+  input: z.object({ tenant: name, ticket: name }),
   output: z.enum(["none", "expired", "rejected", "sent", ...refusal.options]),
   progress: z.object({ text }),
   signals: { decide: z.object({ tenant: name, approve: z.boolean() }) },
   awaited: ["decide"],
   fromClients: ["status", "decide", "result"],
   calls,
-  // A run stores each thread that it reads. An erasure finds those copies by this index.
-  index: ({ ticket, similar }) => ({ reads: similar === undefined ? [ticket] : [ticket, similar] }),
-  *run(flow, { tenant, ticket, similar }) {
-    if (similar === undefined) {
-      const similar = yield* findSimilar(flow, tenant, ticket);
-      // The restart puts the other ticket into the index before the run reads it.
-      return similar === undefined ? "none" : yield* flow.restart({ tenant, ticket, similar });
-    }
-    const { found } = yield* flow.ask("tickets", { type: "get", tenant, ticket: similar });
-    const text = found?.mails.findLast(isReply)?.text;
+  // A run stores the senders and subjects that it reads. An erasure finds those copies by this index.
+  index: ({ ticket }) => ({ ticket }),
+  *run(flow, { tenant, ticket }) {
+    const text = yield* findReply(flow, tenant, ticket);
     if (text === undefined) return "none";
     flow.progress({ text });
     const decision = yield* flow.signal("decide", {
@@ -41,10 +35,10 @@ export default defineWorkflow({
   },
 });
 
-function* findSimilar(flow: FlowOf<{ calls: typeof calls }>, tenant: string, ticket: string) {
+function* findReply(flow: FlowOf<{ calls: typeof calls }>, tenant: string, ticket: string) {
   const { found } = yield* flow.ask("tickets", { type: "get", tenant, ticket });
   // A search takes up to 32 words, and a blank one would find every ticket.
-  const search = found?.mails[0]?.subject?.slice(0, 30) ?? "";
+  const search = found?.senders[0]?.subject.slice(0, 30) ?? "";
   if (!/[\p{L}\p{N}]/u.test(search)) return undefined;
   const { entities } = yield* flow.list("tickets", {
     where: { tenant, status: "solved", repliedAt: { gt: 0 } },
@@ -53,5 +47,9 @@ function* findSimilar(flow: FlowOf<{ calls: typeof calls }>, tenant: string, tic
     limit: 1,
     fields: [],
   });
-  return entities[0]?.key;
+  const key = entities[0]?.key;
+  if (key === undefined) return undefined;
+  // Only replies have numbers as their ids.
+  const last = { where: { id: { gt: 0 } }, orderBy: { id: "desc" }, limit: 1 } as const;
+  return (yield* flow.list("tickets", { rows: "mails", key, ...last })).rows[0]?.row.text;
 }

@@ -1,18 +1,13 @@
 // A state does not show who has changed it, so this invariant checks each request with its answer.
 
-import { defineInvariant } from "ovid/sim";
+import { type AnsweredRequest, defineInvariant } from "ovid/sim";
 import ticket from "./ticket.ts";
 
-interface Exchange {
-  readonly request: { readonly ticket: string; readonly tenant: string };
-  readonly answer?: { readonly refusal?: string | undefined } | undefined;
-  readonly before: { readonly tenant?: string | undefined } | undefined;
-  readonly after: unknown;
-}
+type Change = AnsweredRequest<typeof ticket, "receive" | "reply" | "change" | "forget">;
 
-function checkRefused({ request, answer, before, after }: Exchange): void {
+function checkRefused({ request, answer, before, after, rows: { mails } }: Change): void {
   if (before === undefined || before.tenant === request.tenant) return;
-  if (answer?.refusal === "unknown" && after === before) return;
+  if (answer?.refusal === "unknown" && after === before && mails.after === mails.before) return;
   throw new Error(`${request.tenant} was not kept from ${request.ticket} of ${before.tenant}`);
 }
 

@@ -1,9 +1,8 @@
-// One entity for each ticket, with its whole thread. Its index and its search text serve the inbox.
+// One entity for each ticket, with its mails as rows. Their indexes serve the inbox.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
-export const MAILS_MAX = 100;
 export const ESCALATE_MS = 4 * 3_600_000;
 const TEXT_MAX = 10_000;
 const URGENT = 3;
@@ -14,13 +13,12 @@ export const tags = z.array(z.enum(["billing", "bug", "vip"])).max(3);
 export const text = z.string().min(1).max(TEXT_MAX);
 const priority = z.int().min(1).max(URGENT);
 
-export const incoming = z.object({
-  messageId: name,
-  sentAt: z.number(),
+const head = z.object({
   from: name.toLowerCase(),
+  sentAt: z.number(),
   subject: z.string().max(200),
-  text,
 });
+export const incoming = head.extend({ messageId: name, text });
 export const changes = z.object({ status, priority, tags }).partial();
 export const reply = z.object({
   text: z.string().max(TEXT_MAX).regex(
@@ -30,16 +28,17 @@ export const reply = z.object({
   /** How many replies its author has seen. It is refused if a colleague has sent another. */
   repliesSeen: z.int().min(0).optional(),
 });
-export const refusal = z.enum(["unknown", "full", "answered"]);
+export const refusal = z.enum(["unknown", "answered"]);
 
 // A reply has no sender and no subject. An erased mail has no text either.
-const mail = incoming.partial({ from: true, subject: true, text: true });
-type Mail = z.infer<typeof mail>;
-export const isReply = ({ from, text }: Mail): boolean => from === undefined && text !== undefined;
+const mail = head.extend({ text }).partial().extend({ tenant: name, sentAt: z.number() });
 
 const durable = z.object({
+  ticket: name.optional(),
   tenant: name.optional(),
-  mails: z.array(mail).default([]),
+  /** The first 100 senders, in the order of their first mails. */
+  senders: z.array(head).default([]),
+  replies: z.int().default(0),
   status: status.default("open"),
   priority: priority.default(1),
   tags: tags.default([]),
@@ -64,7 +63,7 @@ export default defineAgent({
     receive: keyed.extend(incoming.shape),
     reply: keyed.extend(reply.shape),
     change: keyed.extend(changes.shape),
-    forget: keyed.extend({ person: name }),
+    forget: keyed.extend({ messageId: name }),
     get: keyed,
     // To another tenant, a ticket is unknown.
     outcome: z.object({ refusal: refusal.optional() }),
@@ -72,13 +71,22 @@ export default defineAgent({
   },
   requests: { receive: "outcome", reply: "outcome", change: "outcome", forget: "outcome" },
   queries: { get: "view" },
-  fromClients: ["receive", "reply", "change", "get"],
+  fromClients: ["receive", "reply", "change", "get", "rows.mails"],
   calls: { suggestions },
   timers: ["escalate"],
-  // The input is only a Message-ID, so that pending work holds no personal data.
-  activities: { sendReply: { input: name, output: z.null() } },
+  activities: { sendReply: { input: reply.shape.text, output: z.null() } },
   durable,
-  index: ({ tenant, mails, status, priority, tags, openedAt, updatedAt, repliedAt }) => ({
+  rows: {
+    // A customer's mail has its Message-ID as its id, and a reply has its number.
+    mails: {
+      schema: mail,
+      index: ({ tenant, sentAt, from }) => ({ tenant, sentAt, from }),
+      sortable: [["key", "sentAt"]],
+      search: ({ from, subject, text }) => [from, subject, text],
+    },
+  },
+  index: ({ ticket, tenant, senders, status, priority, tags, openedAt, updatedAt, repliedAt }) => ({
+    ticket,
     tenant,
     status,
     priority,
@@ -87,39 +95,41 @@ export default defineAgent({
     updatedAt,
     repliedAt,
     replyMs: repliedAt === undefined ? undefined : repliedAt - openedAt,
-    subject: mails.find(({ subject }) => subject)?.subject,
-    senders: mails.flatMap(({ from }) => from ?? []),
+    subject: senders.find(({ subject }) => subject)?.subject,
   }),
   sortable: ["priority", "updatedAt", "openedAt", "repliedAt"],
-  search: ({ mails }) => mails.flatMap(({ from, subject, text }) => [from, subject, text]),
+  search: ({ senders }) => senders.map(({ subject }) => subject),
   on: {
     receive({ durable }, { ticket, tenant, messageId, sentAt, from, subject, text }, ctx) {
       const isNew = durable.tenant === undefined;
       if (isNew) {
-        ctx.update({ tenant, openedAt: ctx.wallNow });
+        ctx.update({ ticket, tenant, openedAt: ctx.wallNow });
         ctx.ask("suggestions", { type: "start", key: ticket, input: { ticket, tenant } });
       }
       if (durable.tenant !== tenant) return { refusal: "unknown" };
-      if (durable.mails.some((mail) => mail.messageId === messageId)) return {};
-      if (durable.mails.length >= MAILS_MAX) return { refusal: "full" };
+      if (ctx.rows.mails.get(messageId)) return {};
       // A further mail must not postpone the alarm of a customer who is already waiting.
       if (isNew || durable.status !== "open") ctx.setAlarm("escalate", ctx.wallNow + ESCALATE_MS);
-      const mail = { messageId, sentAt: Math.min(sentAt, ctx.wallNow), from, subject, text };
-      ctx.update({ mails: insert(durable.mails, mail), status: "open", updatedAt: ctx.wallNow });
+      const sender = { from, sentAt: Math.min(sentAt, ctx.wallNow), subject };
+      ctx.rows.mails.put(messageId, { ...sender, tenant, text });
+      const senders = [...durable.senders, sender].sort((a, b) => a.sentAt - b.sentAt)
+        .filter((each, _, all) => each === all.find(({ from }) => from === each.from)).slice(
+          0,
+          100,
+        );
+      ctx.update({ senders, status: "open", updatedAt: ctx.wallNow });
       return {};
     },
     reply({ durable }, { tenant, text, repliesSeen = Infinity }, ctx) {
       if (durable.tenant !== tenant) return { refusal: "unknown" };
-      if (durable.mails.filter(isReply).length > repliesSeen) return { refusal: "answered" };
-      if (durable.mails.length >= MAILS_MAX) return { refusal: "full" };
-      const messageId = `${durable.mails.length}.${ctx.key}`;
+      if (durable.replies > repliesSeen) return { refusal: "answered" };
       ctx.update({
-        mails: insert(durable.mails, { messageId, sentAt: ctx.wallNow, text }),
+        replies: ctx.rows.mails.add({ tenant, sentAt: ctx.wallNow, text }),
         status: "pending",
         updatedAt: ctx.wallNow,
         repliedAt: durable.repliedAt ?? ctx.wallNow,
       });
-      ctx.run("sendReply", messageId);
+      ctx.run("sendReply", text);
       return {};
     },
     change({ durable }, request, ctx) {
@@ -130,11 +140,12 @@ export default defineAgent({
       ctx.update({ status, priority, tags, updatedAt: ctx.wallNow });
       return {};
     },
-    forget({ durable }, { tenant, person }, ctx) {
-      if (durable.tenant !== tenant) return { refusal: "unknown" };
+    forget({ durable }, { tenant, messageId }, ctx) {
+      const mail = ctx.rows.mails.get(messageId);
+      if (mail?.tenant !== tenant) return { refusal: "unknown" };
       // The Message-ID stays, so that a second delivery cannot bring the text back.
-      const erase = ({ messageId, sentAt }: Mail): Mail => ({ messageId, sentAt });
-      ctx.update({ mails: durable.mails.map((mail) => mail.from === person ? erase(mail) : mail) });
+      ctx.rows.mails.put(messageId, { tenant, sentAt: mail.sentAt });
+      ctx.update({ senders: durable.senders.filter(({ from }) => from !== mail.from) });
       return {};
     },
     get: ({ durable }, { tenant }) => durable.tenant === tenant ? { found: durable } : {},
@@ -147,8 +158,3 @@ export default defineAgent({
     },
   },
 });
-
-/** Mails arrive in any order, and a thread has them in the order in which they were sent. */
-function insert(mails: readonly Mail[], mail: Mail): Mail[] {
-  return [...mails, mail].sort((a, b) => a.sentAt - b.sentAt);
-}

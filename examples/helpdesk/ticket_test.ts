@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import type { AnyMessage } from "ovid";
 import { rig } from "ovid/sim";
-import ticket, { ESCALATE_MS, MAILS_MAX } from "./ticket.ts";
+import ticket, { ESCALATE_MS } from "./ticket.ts";
 
 const t1 = { tenant: "acme", ticket: "t1" };
 const mail = (number: number, fields = {}) => ({
@@ -24,7 +24,7 @@ function setUp() {
 Deno.test("mails that come twice or shuffled make one thread, and start one suggestion", () => {
   const { tickets, send, index } = setUp();
   for (const number of [2, 1, 2, 3, 1]) send(mail(number));
-  assertEquals([index()?.subject, index()?.senders.length], ["Subject 1", 3]);
+  assertEquals([index()?.subject, tickets.count({ rows: "mails" })], ["Subject 1", 3]);
   assertEquals(tickets.sent.filter(({ message }) => message.type === "start").length, 1);
 });
 
@@ -65,21 +65,20 @@ Deno.test("a reply is refused if it is blank, or its author has not seen the las
   ]);
 });
 
-Deno.test("a full thread is found by its last word, and refuses more", () => {
+Deno.test("a long thread is found by its last word", () => {
   const { tickets, send } = setUp();
-  for (let number = 1; number < MAILS_MAX; number++) send(mail(number));
-  send(mail(MAILS_MAX, { text: "It smells of crème brûlée" }));
-  assertEquals(tickets.count({ search: "PRINTER brul" }), 1);
-  assertEquals(send(mail(MAILS_MAX + 1))?.refusal, "full");
-  assertEquals(send({ type: "reply", ...t1, text: "Oh" })?.refusal, "full");
+  for (let number = 1; number <= 1000; number++) send(mail(number));
+  send(mail(1001, { text: "It smells of crème brûlée" }));
+  assertEquals(tickets.count({ rows: "mails", search: "SMELLS brul" }), 1);
 });
 
 Deno.test("an erased mail cannot be found, even after a second delivery", () => {
   const { tickets, send, index } = setUp();
   send(mail(1));
   send(mail(2, { from: "bob@example.com", text: "Mine too" }));
-  tickets.request("erasures", { type: "forget", ...t1, person: "ann@example.com" });
+  tickets.request("erasures", { type: "forget", ...t1, messageId: "m1" });
   send(mail(1));
-  assertEquals(["ann", "printer", "mine"].map((search) => tickets.count({ search })), [0, 0, 1]);
+  const count = (search: string) => tickets.count({ rows: "mails", search });
+  assertEquals(["ann", "printer", "mine"].map(count), [0, 0, 1]);
   assertEquals(index()?.subject, "Subject 2");
 });

@@ -33,7 +33,6 @@ function suggest() {
   runs.request("tickets", { type: "start", key: "new", input: { tenant: "acme", ticket: "new" } });
   forward("get");
   runs.answerLists("tickets", tickets);
-  forward("get");
   const ask = (type: string, fields = {}) =>
     runs.request("web", { type, key: "new", ...fields }).answer;
   return { tickets, runs, forward, ask };
@@ -42,7 +41,7 @@ function suggest() {
 Deno.test("a suggestion offers its own tenant's reply, and is indexed by what it has read", () => {
   const { runs, ask } = suggest();
   assertEquals(ask("status")?.progress, { text: "The advice of acme" });
-  assertEquals(runs.list().entities[0]?.index.reads, ["new", "acme-old"]);
+  assertEquals(runs.list().entities[0]?.index.ticket, "new");
 });
 
 Deno.test("only the first decision of the ticket's tenant counts", () => {
@@ -52,7 +51,7 @@ Deno.test("only the first decision of the ticket's tenant counts", () => {
   assertEquals(ask("decide", { tenant: "acme", approve: false })?.code, "unexpected");
   forward("reply");
   assertEquals(ask("status")?.output, "sent");
-  assertEquals(tickets.count({ where: { status: "pending" }, search: "advice" }), 1);
+  assertEquals(tickets.count({ rows: "mails", key: "new", search: "advice" }), 1);
 });
 
 Deno.test("an approved suggestion is not sent after a colleague's reply", () => {
@@ -61,7 +60,7 @@ Deno.test("an approved suggestion is not sent after a colleague's reply", () => 
   tickets.request("web", { type: "reply", tenant: "acme", ticket: "new", text: "I was first" });
   forward("reply");
   assertEquals(ask("status")?.output, "answered");
-  assertEquals(tickets.count({ where: { status: "pending" }, search: "advice" }), 0);
+  assertEquals(tickets.count({ rows: "mails", key: "new", search: "advice" }), 0);
 });
 
 Deno.test("a suggestion expires", () => {

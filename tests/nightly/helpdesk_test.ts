@@ -17,17 +17,17 @@ const canaries = [{
   change: ["ticket.ts", "durable.tenant === tenant ? { found", "durable.tenant ? { found"],
   says: /\S+ has read \S+ of/,
 }, {
-  what: "a run that is not indexed by the other ticket that it reads",
-  change: ["suggestion.ts", "[ticket, similar]", "[ticket]"],
+  what: "an erasure that leaves the runs that have read a ticket",
+  change: ["erasure.ts", "in: rows.map(({ key }) => key)", "in: []"],
   says: /suggestion \S+ has customer\d/,
 }, {
   what: "an erased mail that a second delivery brings back",
-  change: ["ticket.ts", "=> ({ messageId, sentAt })", '=> ({ messageId: "erased", sentAt })'],
+  change: ["ticket.ts", "put(messageId, { tenant, sentAt: mail.sentAt })", "delete(messageId)"],
   says: /ticket \S+ has customer\d/,
 }, {
   what: "a thread in the order of arrival",
-  change: ["ticket.ts", ".sort((a, b) => a.sentAt - b.sentAt)", ""],
-  says: /has the mails 2,1/,
+  change: ["ticket.ts", "Math.min(sentAt, ctx.wallNow)", "ctx.wallNow"],
+  says: /has the mails \d{13},/,
 }] as const;
 
 for (const { what, change, says } of canaries) {

@@ -27,14 +27,13 @@ const FILES = [
 
 const REFUSALS = {
   unknown: [404, "There is no such ticket"],
-  full: [409, "The thread is full; begin a new one"],
   answered: [409, "A colleague has just replied, so this reply was not sent"],
 } as const;
 
 const inboxQuery = z.object({
   status: status.optional(),
   tags,
-  search: z.string().default(""),
+  search: z.string().trim().default(""),
   after: z.string().optional(),
 });
 
@@ -61,17 +60,20 @@ function staffRoutes({ tickets, suggestions }: Clients): Hono {
   routes.get("/tickets", async (c) => {
     const query = inboxQuery.parse({ ...c.req.query(), tags: c.req.queries("tags") ?? [] });
     const { search, after } = query;
-    const where = { tenant: tenantOf(c), tags: { all: query.tags } };
+    const tenant = tenantOf(c);
+    const mails = { rows: "mails", where: { tenant }, search } as const;
+    const keys = search && (await tickets.countBy("key", mails)).map(({ value }) => value);
+    if (keys.length > 1000) return c.json({ error: "Too many tickets match; add a word" }, 400);
+    const where = { tenant, tags: { all: query.tags }, ...keys && { ticket: { in: keys } } };
     const [page, counts] = await Promise.all([
       tickets.list({
         where: { ...where, status: query.status ?? { not: "solved" } },
-        search,
         orderBy: { priority: "desc", updatedAt: "desc" },
         fields: ["subject", "status", "priority", "tags", "updatedAt"],
         limit: 20,
         after,
       }),
-      tickets.countBy("status", { where, search }),
+      tickets.countBy("status", { where }),
     ]);
     return c.json({ ...page, counts });
   });
@@ -80,9 +82,12 @@ function staffRoutes({ tickets, suggestions }: Clients): Hono {
     const { tenant, ticket } = targetOf(c);
     const { found } = await tickets.ask({ type: "get", tenant, ticket });
     if (found === undefined) return respond(c, { refusal: "unknown" });
+    const latest = { orderBy: { sentAt: "desc" }, limit: 1000 } as const;
+    const { rows } = await tickets.list({ rows: "mails", key: ticket, ...latest });
+    const mails = rows.map(({ row }) => row).reverse();
     const run = await suggestions.ask({ type: "status", key: ticket });
     const isOffered = run.status === "running" && found.repliedAt === undefined;
-    return c.json({ ...found, suggestion: isOffered ? run.progress?.text : undefined });
+    return c.json({ ...found, mails, suggestion: isOffered ? run.progress?.text : undefined });
   });
 
   routes.patch("/tickets/:ticket", async (c) => {

@@ -11,6 +11,7 @@ const factsOf = ({ priority, status, tags, updatedAt }) =>
 let cursors = [];
 /** The key of the ticket that was chosen last, and of the one that is shown. */
 let chosen, shown;
+let repliesSeen = 0;
 /** The last of the refreshes, which run in turn so that a slow answer cannot replace a newer one. */
 let refreshed = Promise.resolve();
 
@@ -99,8 +100,9 @@ function showTicket(key, ticket) {
     $("error").textContent = "";
     $("ticket").scrollTop = 0;
   }
+  repliesSeen = ticket.replies;
   $("ticket").hidden = false;
-  setText("subject", ticket.mails.find(({ subject }) => subject)?.subject ?? "(no subject)");
+  setText("subject", ticket.senders.find(({ subject }) => subject)?.subject ?? "(no subject)");
   setText("facts", factsOf(ticket));
   const mailOf = ({ from, sentAt, text }) => {
     const isReply = from === undefined && text !== undefined;
@@ -137,7 +139,6 @@ const readDraft = (key) => JSON.parse(sessionStorage.getItem(key)) ?? { text: ""
 
 /** Each version of a draft has its own idempotency key, so that a retry sends it only once. */
 function saveDraft() {
-  const repliesSeen = $("mails").querySelectorAll(".reply").length;
   const draft = { text: $("draft").value, repliesSeen, idempotencyKey: crypto.randomUUID() };
   sessionStorage.setItem(shown, JSON.stringify(draft));
 }
