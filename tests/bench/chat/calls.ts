@@ -16,7 +16,7 @@ const turns = 10;
 interface ChatLoad {
   /** The calls of one turn. `--ms` may end it earlier. */
   readonly calls: number;
-  readonly writesEach?: number;
+  readonly hasWrites: boolean;
   /** @param serial It counts the calls of one server from 0. */
   call(chat: FilledChat, serial: number, caller: number): Promise<void>;
 }
@@ -25,7 +25,7 @@ interface ChatLoad {
 async function measureCalls(
   { ms = Infinity }: Settings,
   chats: readonly FilledChat[],
-  { calls, writesEach, call }: ChatLoad,
+  { calls, hasWrites, call }: ChatLoad,
 ): Promise<number[]> {
   const servers = chats.map((chat) => ({ ...chat.product, chat, serial: 0 }));
   const take = async (server: typeof servers[number]): Promise<number> => {
@@ -34,8 +34,8 @@ async function measureCalls(
     await closedLoop(callers, hasMore, (_, caller) => call(server.chat, server.serial++, caller));
     return server.serial - first;
   };
-  await measureTurns(servers, { count: turns / 2, writesEach, take });
-  return measureTurns(servers, { count: turns, writesEach, take });
+  await measureTurns(servers, { count: turns / 2, hasWrites, take });
+  return measureTurns(servers, { count: turns, hasWrites, take });
 }
 
 const channelAt = ({ channels }: FilledChat, number: number): ChannelSize =>
@@ -57,7 +57,7 @@ export async function measurePosts(
   for (const chat of chats) expected.set(chat, await totalsOf(chat));
   const figures = await measureCalls(settings, chats, {
     calls,
-    writesEach: raisesCounters ? members.length : 1,
+    hasWrites: true,
     async call(chat, serial, caller) {
       const [channel, count] = channelAt(chat, channelOf(serial, caller));
       const message = messageOf(settings, 10 * settings.size + serial);
@@ -87,7 +87,8 @@ export function measurePages(
   method: "history" | "list",
 ): Promise<number[]> {
   return measureCalls(settings, chats, {
-    calls: 1000,
+    calls: 800,
+    hasWrites: false,
     async call(chat, serial) {
       const [channel, count] = channelAt(chat, 0);
       // Multiples of the golden ratio spread evenly over any range.

@@ -55,7 +55,7 @@ export async function postgresChat(site: TurnSite): Promise<ChatProduct> {
   const run = async (name: keyof typeof statements, ...values: unknown[]): Promise<Found[]> =>
     (await pool.query<Found>({ name, text: statements[name], values })).rows;
   return {
-    pid,
+    pid: () => pid,
     finishWrites: () => pool.query("checkpoint"),
     analyze: settle,
     join: (channel, users) => run("join", channel, users),

@@ -31,12 +31,13 @@ export interface ImportedChats {
   readonly diskBytes: readonly number[];
 }
 
+/** Both boxes have restarted since they got their messages, so they differ only in those. */
 export interface SizedChats {
   /** It has many channels of {@linkcode smallSize} messages, so that posts can leave each of them small. */
   readonly small: FilledChat<OvidChat>;
   /** It has one channel. */
   readonly large: FilledChat<OvidChat>;
-  /** The peak memory of the large channel's box while it got each fifth of its messages. */
+  /** The peak memory of the large channel's box while it got each half of its messages. */
   readonly peaksMb: readonly number[];
 }
 
@@ -70,7 +71,7 @@ export class ChatServers {
     const parts = partsOf(batchesOf(channels), importTurns);
     const importUs = await measureTurns(products, {
       count: parts.length,
-      writesEach: 1,
+      hasWrites: true,
       take: (product, turn) => this.#load(product, parts[turn] ?? []),
     });
     const diskBytes: number[] = [];
@@ -91,15 +92,17 @@ export class ChatServers {
     );
     const small = { product: await ovidChat(site, "small"), channels: smallChannels };
     await this.#load(small.product, batchesOf(small.channels));
+    await finishImport(small);
+    await small.product.restart();
     const largeChannel: ChannelSize = ["team/c0", 10 * site.size];
     const large = { product: await ovidChat(site, "large"), channels: [largeChannel] };
     const peaksMb: number[] = [];
-    for (const part of partsOf(batchesOf(large.channels), 5)) {
+    for (const part of partsOf(batchesOf(large.channels), 2)) {
       const work = () => this.#load(large.product, part);
-      peaksMb.push(await peakMbOf(work, () => memoryMbOf(large.product.pid)));
+      peaksMb.push(await peakMbOf(work, () => memoryMbOf(large.product.pid())));
     }
-    for (const chat of [small, large]) await finishImport(chat);
-    await large.product.finishWrites(site.size);
+    await finishImport(large);
+    await large.product.restart();
     return { small, large, peaksMb };
   }
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { median } from "../../../master/bench/contest.ts";
 import type { BenchRow, RowFigures } from "../harness/benchmark.ts";
-import { costOf } from "../harness/usage.ts";
+import { costOf, memoryMbOf } from "../harness/usage.ts";
 import { measurePages, measurePosts } from "./calls.ts";
 import { messagesIn } from "./messages.ts";
 import { type ChatServers, smallSize } from "./servers.ts";
@@ -16,11 +16,12 @@ const figuresOf = (
 const bySize = ["small channel, µs", "large channel"] as const;
 
 export const sizeRows: BenchRow<ChatServers>[] = [{
-  name: "large-memory",
-  title: "the box's peak memory while the large channel gets its first fifth, and its last",
+  name: "large-import",
+  title:
+    "the box's peak memory while the large channel gets the first half of its messages, and the second",
   async measure(servers) {
     const { peaksMb } = await servers.sized;
-    return figuresOf(["first fifth, MB", "last fifth"], [peaksMb[0], peaksMb.at(-1)]);
+    return figuresOf(["first half, MB", "second half"], [peaksMb[0], peaksMb.at(-1)]);
   },
 }, {
   name: "large-list",
@@ -39,6 +40,14 @@ export const sizeRows: BenchRow<ChatServers>[] = [{
     return figuresOf(bySize, await measurePosts(site, [small, large], load));
   },
 }, {
+  name: "large-memory",
+  title: "the memory of the two boxes after those calls",
+  async measure(servers) {
+    const { small, large } = await servers.sized;
+    const megabytes = [small, large].map(({ product }) => memoryMbOf(product.pid()));
+    return figuresOf(["small channel, MB", "large channel"], megabytes);
+  },
+}, {
   name: "large-delete",
   title: "the time until the large channel answers an update, and its deletion",
   async measure(servers, site) {
@@ -48,7 +57,7 @@ export const sizeRows: BenchRow<ChatServers>[] = [{
       await product.load("other", messagesIn(site, { channel: "other", first: 1, count: 200 }));
       await product.remove("other");
     }
-    await product.finishWrites(2000);
+    await product.finishWrites(0);
     const updatesMs: number[] = [];
     while (updatesMs.length < 21) {
       updatesMs.push(await elapsedMsOf(() => product.rename(channel, `${updatesMs.length}`)));

@@ -14,6 +14,8 @@ export interface LoneBox {
   readonly options: { agent: string; boxes: readonly string[]; deadlineMs: number };
   /** The path of the box's data folder. */
   readonly data: string;
+  /** Stops the box gracefully, and starts it again. No later box may have started. */
+  restart(): Promise<void>;
 }
 
 /** Does not wait for the box. It rewrites grid.json, so all earlier boxes must have started. */
@@ -21,9 +23,10 @@ export function startLoneBox(site: TurnSite, agent: string, type: string): LoneB
   const [box] = site.takeAddresses(1);
   assert(box !== undefined, "the box has an address");
   const data = join(site.folder, agent);
-  new BenchBoxes(site, [box], { [agent]: { type, ...site.entry } })
-    .start(box, ["--new", `--data=${data}`]);
-  return { box, options: { agent, boxes: [box], deadlineMs: 120_000 }, data };
+  const boxes = new BenchBoxes(site, [box], { [agent]: { type, ...site.entry } });
+  boxes.start(box, ["--new", `--data=${data}`]);
+  const restart = () => site.servers.stop([box]).then(() => boxes.start(box, [`--data=${data}`]));
+  return { box, options: { agent, boxes: [box], deadlineMs: 120_000 }, data, restart };
 }
 
 /** Waits until a box is idle, its folder no longer changes in size, and SQLite's logs are empty. */

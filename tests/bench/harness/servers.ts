@@ -79,9 +79,9 @@ export class Servers {
     return this.#end(names);
   }
 
-  /** Stops all servers gracefully. */
-  stop(): Promise<void> {
-    return this.#end([...this.#names], "SIGTERM");
+  /** Stops these servers gracefully; by default, all. */
+  stop(names: readonly string[] = [...this.#names]): Promise<void> {
+    return this.#end(names, "SIGTERM");
   }
 
   async #end(names: readonly string[], signal?: "SIGTERM"): Promise<void> {

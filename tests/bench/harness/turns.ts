@@ -6,15 +6,14 @@ import { processorUsOf } from "./usage.ts";
 
 export interface MeasuredServer {
   /** Its process. The processes below it count too. */
-  readonly pid: number;
-  /** Resolves once the background writes that follow from so many changes are done. */
+  pid(): number;
+  /** Resolves once the background writes that follow from so many calls are done. */
   finishWrites(count: number): Promise<unknown>;
 }
 
 export interface Turns<Server> {
   readonly count: number;
-  /** How many rows each call changes, if it changes any. */
-  readonly writesEach?: number | undefined;
+  readonly hasWrites: boolean;
   /** Does the work of one turn, and returns how many calls that were. */
   take(server: Server, turn: number): Promise<number>;
 }
@@ -22,14 +21,14 @@ export interface Turns<Server> {
 /** The processor time of each server for one call, in µs. */
 export async function measureTurns<Server extends MeasuredServer>(
   servers: readonly Server[],
-  { count, writesEach, take }: Turns<Server>,
+  { count, hasWrites, take }: Turns<Server>,
 ): Promise<number[]> {
-  const sides = servers.map((server) => ({ server, calls: 0, us: processorUsOf(server.pid) }));
+  const sides = servers.map((server) => ({ server, calls: 0, us: processorUsOf(server.pid()) }));
   for (let turn = 0; turn < count; turn++) {
     for (const side of inTurn(sides, turn)) side.calls += await take(side.server, turn);
   }
-  if (writesEach !== undefined) {
-    await Promise.all(sides.map(({ server, calls }) => server.finishWrites(writesEach * calls)));
+  if (hasWrites) {
+    await Promise.all(sides.map(({ server, calls }) => server.finishWrites(calls)));
   }
-  return sides.map(({ server, calls, us }) => (processorUsOf(server.pid) - us) / calls);
+  return sides.map(({ server, calls, us }) => (processorUsOf(server.pid()) - us) / calls);
 }
