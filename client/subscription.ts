@@ -6,9 +6,6 @@ import { type Missed, missed } from "../core/messages/events.ts";
 import { Queue } from "../core/host/queue.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import type { OptionTable } from "../core/text/option_table.ts";
-import type { Resumable } from "../core/messages/changes.ts";
-import type { RowId, RowRange } from "../core/contract/rows.ts";
-import type { Emitted } from "../core/activities/emitted.ts";
 
 /** The options of a subscription. */
 export interface SubscribeOptions {
@@ -31,22 +28,6 @@ export type FollowOptions = Pick<SubscribeOptions, "signal" | "deadlineMs"> & {
   /** How many events may wait for the loop; default 10,000. Further ones are fetched once it has caught up. */
   readonly bufferMax?: number;
 };
-
-/** A change of an entity's rows. `row` is the row as it is now, whether it is new or not. */
-export type RowEvent<Row = Record<string, unknown>> = WithCursor<
-  | { readonly type: "row"; readonly id: RowId; readonly row: Row }
-  | { readonly type: "deleted"; readonly id: RowId }
-  | { readonly type: "deletedRange"; readonly range: RowRange }
-  | Missed
->;
-
-/** An event that an activity of an entity has emitted. */
-export type EmittedEvent<Event = AnyMessage> = WithCursor<
-  { readonly type: "emitted"; readonly event: Event & Required<Emitted> } | Missed
->;
-
-/** @internal */
-type WithCursor<Change> = Change & Resumable;
 
 /** @internal */
 export type AnySubscribeOptions = Omit<SubscribeOptions, "key"> & Partial<FollowOptions> & {

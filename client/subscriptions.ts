@@ -3,7 +3,6 @@
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
-import { inexactKey, isInexactKey } from "../core/definitions/entities.ts";
 import { describeRefusal, type Subscribe } from "../core/messages/events.ts";
 import {
   hearAgent,
@@ -22,10 +21,7 @@ import { possibleMs } from "./durations.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import { type AnySubscribeOptions, SubscriptionBuffer } from "./subscription.ts";
 import { ChangeSubscriptions } from "./change_subscriptions.ts";
-import type { Wanted } from "../core/messages/follower.ts";
-import { changeLimits } from "../core/messages/changes.ts";
-import { fieldsOf } from "../core/data/record.ts";
-import { entityKeyOf } from "../core/contract/entity_key.ts";
+import { topicIn, wantedIn } from "../core/messages/subscribing.ts";
 
 /** What subscriptions need of their client. */
 export interface SubscriptionsOptions {
@@ -85,9 +81,9 @@ export class Subscriptions {
 
   /** @throws {TypeError | RangeError} if an option is invalid. */
   open(options: AnySubscribeOptions & { readonly deadlineMs: number }): SubscriptionBuffer {
-    const { key, signal, deadlineMs, bufferMax = 10_000 } = options;
+    const { signal, deadlineMs, bufferMax = 10_000 } = options;
     const wanted = wantedIn(options);
-    const topic = wanted !== undefined || key === undefined ? null : keyOf(key);
+    const topic = wanted === undefined ? topicIn(options) : null;
     if (!(bufferMax >= 1)) {
       throw new RangeError(`Cannot subscribe with bufferMax ${bufferMax}, expected at least 1`);
     }
@@ -211,35 +207,4 @@ export class Subscriptions {
   #error(why: string, code?: "timeout"): OperationError {
     return new OperationError(true, `Cannot subscribe to ${this.#options.agent}: ${why}`, code);
   }
-}
-
-function keyOf(given: unknown): string {
-  const key = entityKeyOf(given);
-  if (key === undefined) {
-    throw new TypeError(
-      `Cannot subscribe to key ${JSON.stringify(given)}, expected a string or a number`,
-    );
-  }
-  if (isInexactKey(given)) throw new RangeError(`Cannot subscribe to key ${given}: ${inexactKey}`);
-  return key;
-}
-
-/** What a subscription that can be resumed follows; undefined for any other. */
-function wantedIn({ rows, emitted = false, key, after }: AnySubscribeOptions): Wanted | undefined {
-  if (rows === undefined && !emitted) {
-    if (after === undefined) return undefined;
-    throw new TypeError('Cannot subscribe with "after": only "rows" and "emitted" can be resumed');
-  }
-  if (rows !== undefined && emitted) {
-    throw new TypeError('Cannot subscribe to both "rows" and "emitted". Make two subscriptions');
-  }
-  if (typeof (after ?? "") !== "string") {
-    throw new TypeError(`Cannot subscribe after ${JSON.stringify(after)}, expected a cursor`);
-  }
-  const several = fieldsOf(key).in;
-  const keys = [...new Set(Array.from(Array.isArray(several) ? several : [key], keyOf))];
-  if (keys.length >= 1 && keys.length <= changeLimits.keys) return { rows, keys, after };
-  throw new RangeError(
-    `Cannot subscribe to ${keys.length} keys, expected 1 to ${changeLimits.keys}`,
-  );
 }

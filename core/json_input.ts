@@ -5,7 +5,7 @@ import { visit } from "jsonc-parser";
 import { messageDepthMax } from "./data/data.ts";
 import { readJson } from "./data/json.ts";
 import { fieldsOf } from "./data/record.ts";
-import { inexactKey, isInexactKey } from "./definitions/entities.ts";
+import { inexactKey, isInexactKey } from "./contract/entity_key.ts";
 import { withoutByteOrderMark } from "./text/byte_order_mark.ts";
 
 /** @throws {SyntaxError} with the line and the column of the first mistake. */

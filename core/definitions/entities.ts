@@ -15,7 +15,7 @@ import {
   ownedRecordLength,
   reservedKey,
 } from "../contract/owned_keys.ts";
-import { entityKeyOf } from "../contract/entity_key.ts";
+import { entityKeyOf, inexactKey, isInexactKey } from "../contract/entity_key.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
 export type EntityRecord = readonly [key: string, record?: unknown];
@@ -128,13 +128,6 @@ function entityRecordSchema(own: Schema<unknown>): Schema<unknown> {
     return (value) => Array.isArray(value) && typeof value[0] === "string" && fits(value[1]);
   });
 }
-
-/** Whether a value is a number to which other whole numbers are rounded, so that they would share an entity. */
-export function isInexactKey(value: unknown): boolean {
-  return typeof value === "number" && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER);
-}
-
-export const inexactKey = "a number that JSON cannot hold exactly is no key; send it as a string";
 
 /** Why a message cannot reach an entity; undefined if it has a key. */
 export function validateEntityKey(

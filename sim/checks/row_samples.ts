@@ -36,7 +36,10 @@ export function sampleRows(world: World, runner: LocatedAgent, collection: strin
   return { runner, fields, texts };
 }
 
-function instanceOf(world: World, { host, agent, state }: LocatedAgent): AgentInstance | undefined {
+export function instanceOf(
+  world: World,
+  { host, agent, state }: LocatedAgent,
+): AgentInstance | undefined {
   const all = host?.agents.map((id) => host.instanceOf(id)) ??
     placesOf(world.grid, agent).map(({ id }) => world.hostOf(id)?.instanceOf(id));
   return all.find((instance) => instance?.state === state);

@@ -31,6 +31,7 @@ import { StuckWatch } from "../checks/workflow_checks.ts";
 import { priorityOf } from "../../core/host/scheduling/priority.ts";
 import type { World } from "../world/world.ts";
 import { declaredQuestions } from "../../core/definitions/calls.ts";
+import { feedWatchesOf } from "../checks/feed_watch.ts";
 
 /** The agents that a grid file names, with their definitions. */
 type OwnAgents = readonly (readonly [name: string, definition: AgentDefinition])[];
@@ -112,8 +113,10 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     return [...definitions.some(({ index }) => index) ? [undefined] : [], ...collections]
       .map((rows) => new ListWatch(stage, agent, runners, definitions, rows));
   });
+  const feeds = feedWatchesOf(stage, agents, runners);
   let core: readonly string[] = [];
-  let awaited: ListWatch | undefined;
+  /** What the last checks wait for. */
+  let awaited: string | undefined;
   const look = () => {
     aiming.look();
     results.look();
@@ -132,6 +135,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
       ),
       ...Object.keys(standIns).length > 0 ? ["No activity was left pending."] : [],
       ...lists.map(({ agent }) => `The lists of ${agent} matched its entities.`),
+      ...feeds.map(({ feed }) => `The readers of ${feed.agent} had its stored ${feed.rows}.`),
       ...groups.isAny ? ["Replicas that executed the same log have the same state."] : [],
       ...hasOwnClients || !play.conclude ? [] : ["The workload's own checks held."],
     ],
@@ -163,20 +167,23 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
       pending.heal(core, play);
       stage.world.operator.boxes = core;
       faults.heal();
-      for (const list of lists) list.heal();
+      for (const each of [...lists, ...feeds]) each.heal();
     },
     hasGivenUp: () => pending.hasGivenUp && groups.isWhole,
     describeWait: () => pending.describeWait(),
     pacedAt: () => results.latestAt(paced),
-    pending: () => pending.waitsFor() ?? (awaited && `a list of ${awaited.agent} gets no answer`),
+    pending: () => pending.waitsFor() ?? awaited,
     converged() {
       look();
       awaited = undefined;
       if (play.converged?.() === false || !pending.isSettled()) return false;
       if (watch.waitsFor() !== undefined || !groups.isWhole) return false;
-      awaited = lists.find((list) =>
+      const list = lists.find((list) =>
         list.isListedBy(pending.shardsOf(list.agent)[0]?.definition) && !list.finish()
       );
+      const { feed } = feeds.find((each) => !each.finish()) ?? {};
+      if (list !== undefined) awaited = `a list of ${list.agent} gets no answer`;
+      else if (feed) awaited = `a reader of ${feed.agent} rows "${feed.rows}" does not catch up`;
       return awaited === undefined;
     },
     conclude() {

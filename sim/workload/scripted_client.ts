@@ -2,13 +2,14 @@
 // are unrelated to the scripts of the master and of `--script`. scripted_code.ts runs them.
 
 import type { Protocol } from "../../core/contract/agent.ts";
-import type { CollectionOf } from "../../core/contract/rows.ts";
+import type { CollectionOf, RowOf } from "../../core/contract/rows.ts";
 import { simulationLimits } from "../../core/config/simulation.ts";
 import { show } from "../../core/text/wording.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { isAgentDefinition } from "../../core/definitions/define.ts";
 import type {
   AgentAnswer,
+  AgentEvent,
   AgentQuestion,
   ProtocolOf,
   RequestOf,
@@ -24,6 +25,9 @@ import type {
 } from "../../core/messages/list_types.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
+import type { Emitted } from "../../core/activities/emitted.ts";
+import type { Missed } from "../../core/messages/events.ts";
+import type { EmittedEvent, RowEvent } from "../../core/messages/subscribing.ts";
 
 /**
  * What a step yields. Only a {@linkcode ScriptedContext} makes one.
@@ -32,7 +36,7 @@ import { type OptionTable, validateOptions } from "../../core/text/option_table.
  */
 export interface ScriptedInstruction {
   /** What the step waits for. */
-  readonly kind: "ask" | "inspect" | "sleep";
+  readonly kind: "ask" | "inspect" | "subscribe" | "sleep";
 }
 
 /** Something that a scripted client waits for, with `yield*`. */
@@ -40,6 +44,20 @@ export interface ScriptedStep<T> {
   /** Begins the step. */
   [Symbol.iterator](): Iterator<ScriptedInstruction, T, unknown>;
 }
+
+/** The events that a scripted client has subscribed to. They wait until it takes them. */
+export interface ScriptedSubscription<Event> {
+  /** Waits for the next event. Time is skipped as in `sleep`. */
+  next(): ScriptedStep<Event>;
+  /** Ends the subscription. */
+  close(): void;
+}
+
+/** @internal */
+type Followed = {
+  readonly key: string | number | { readonly in: readonly (string | number)[] };
+  readonly after?: string | undefined;
+};
 
 /** The definitions of agents, by the names that the grid has for them. */
 export type ScriptedAgents = {
@@ -85,6 +103,21 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
     agent: N,
     options?: CountOptions<ListedOf<A[N], R>> & RowOptions<R>,
   ): ScriptedStep<number>;
+  /** Subscribes to events as `AgentClient.subscribe` does, and waits until that has started. */
+  subscribe<N extends keyof A & string>(
+    agent: N,
+    options?: { readonly key?: string | number },
+  ): ScriptedStep<ScriptedSubscription<AgentEvent<ProtocolOf<A[N]>> & Emitted | Missed>>;
+  /** Follows the rows of some entities, in a collection with `feed`. */
+  subscribe<N extends keyof A & string, R extends CollectionOf<A[N]>>(
+    agent: N,
+    options: Followed & { readonly rows: R },
+  ): ScriptedStep<ScriptedSubscription<RowEvent<RowOf<A[N], R>>>>;
+  /** Follows what the activities of some entities emit. */
+  subscribe<N extends keyof A & string>(
+    agent: N,
+    options: Followed & { readonly emitted: true },
+  ): ScriptedStep<ScriptedSubscription<EmittedEvent<AgentEvent<ProtocolOf<A[N]>>>>>;
   /**
    * Waits for at least `ms`. For a second or more, the simulator skips ahead, from alarm to alarm.
    */

@@ -21,15 +21,24 @@ import { type Random, randomInteger } from "../../core/random.ts";
 import { AmbientError, inHandlers, StepError, takeRefusal } from "../world/ambient.ts";
 import { placeOfThrow, type StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
-import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_client.ts";
+import type {
+  ScriptedClient,
+  ScriptedContext,
+  ScriptedStep,
+  ScriptedSubscription,
+} from "./scripted_client.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
 import { validateRequestSize } from "../../core/data/lengths.ts";
 import { validateOptions } from "../../core/text/option_table.ts";
+import { ScriptedInbox } from "./scripted_inbox.ts";
+import type { Sleeper } from "./sleepers.ts";
 
 /** What the code of a client waits for. After `ask` and `inspect` it is resumed with the reply. */
 export type ClientInstruction =
   | { readonly kind: "ask" | "inspect"; readonly agent: string; readonly message: AnyMessage }
-  | { readonly kind: "sleep"; readonly ms: number; readonly endsEarly?: () => boolean };
+  | { readonly kind: "subscribe"; readonly agent: string; readonly inbox: ScriptedInbox }
+  | { readonly kind: "sleep"; readonly ms: number }
+    & Partial<Pick<Sleeper, "endsEarly" | "awaitsEvent">>;
 
 /** Why the client's code has paused: it waits for an instruction, has ended, or has failed. */
 export type ClientPause =
@@ -167,6 +176,8 @@ export class ScriptedCode {
         this.#step("list", () => this.#inspect(agent, options, listCall)),
       count: (agent: string, options = {}) =>
         this.#step("count", () => this.#inspect(agent, options, countCall)),
+      subscribe: (agent: string, options = {}) =>
+        this.#step("subscribe", () => this.#subscribe(agent, options)),
       sleep: (ms: number) => this.#step("sleep", () => this.#sleep(ms)),
       until: (check: () => unknown, options?: unknown) =>
         this.#step("until", () => this.#until(check, options)),
@@ -244,6 +255,25 @@ export class ScriptedCode {
       step = call.next(result);
     }
     return step.value;
+  }
+
+  *#subscribe(agent: string, options: object): Steps<ScriptedSubscription<AnyMessage>> {
+    const problem =
+      validateOptions(options, { key: true, rows: true, emitted: true, after: true }) ??
+        this.#options.targets.validateSubscription(agent, fieldsOf(options).rows);
+    if (problem !== undefined) this.#refuse(`client.subscribe: ${problem}`);
+    const inbox = new ScriptedInbox(agent, options);
+    yield* this.#await({ kind: "subscribe", agent, inbox });
+    inbox.requireSound();
+    return { next: () => this.#step("next", () => this.#next(inbox)), close: () => inbox.close() };
+  }
+
+  *#next(inbox: ScriptedInbox): Steps<AnyMessage> {
+    const endsEarly = () => !inbox.isWaiting;
+    if (inbox.isWaiting) {
+      yield* this.#await({ kind: "sleep", ms: Infinity, endsEarly, awaitsEvent: true });
+    }
+    return inbox.take();
   }
 
   *#sleep(ms: unknown): Steps<void> {

@@ -43,7 +43,7 @@ export interface Scripting extends Sending {
   isCurrent(): boolean;
 }
 
-type Question = Extract<ClientInstruction, { readonly agent: string }>;
+type Question = Extract<ClientInstruction, { readonly message: AnyMessage }>;
 
 export class ScriptedPlayer implements WorkloadClient {
   readonly box: string;
@@ -115,15 +115,16 @@ export class ScriptedPlayer implements WorkloadClient {
         ? count(endedMark(this.#kind))
         : this.#fail(next.error, next.place);
     }
+    if (next.kind === "subscribe") return this.#subscribe(next);
     if (next.kind !== "sleep") {
       const pauseMs = world.now < this.#healedAt ? think() : 0;
       return world.at(world.now + pauseMs, () => this.#ask(next));
     }
-    const { ms, endsEarly } = next;
+    const { ms, endsEarly, awaitsEvent } = next;
     const wake = () => this.#resume();
     if (ms < longSleepMs && endsEarly === undefined) return world.at(world.now + ms, wake);
     this.#status = "sleeping";
-    sleepers.add({ wakesAt: world.wallNow + ms, endsEarly, wake });
+    sleepers.add({ wakesAt: world.wallNow + ms, endsEarly, awaitsEvent, wake });
   }
 
   #ask(question: Question): void {
@@ -143,6 +144,18 @@ export class ScriptedPlayer implements WorkloadClient {
     }
     world.operator.ask(agent, message, onReply);
     this.#wait();
+  }
+
+  #subscribe(wanted: Extract<ClientInstruction, { readonly kind: "subscribe" }>): void {
+    const { stage: { world }, targets, isCurrent } = this.#run;
+    const { agent, inbox } = wanted;
+    // Old code may lack the feed.
+    const isEarly = targets.isChanged(agent) && !isCurrent();
+    if (isEarly || !isPresent(agent, askerOn(this.box), world)) {
+      return world.at(world.now + retryMsDefault, () => this.#subscribe(wanted));
+    }
+    const resume = () => world.at(world.now, () => this.#resume());
+    inbox.open(world.operator.subscriptionsTo(agent), resume);
   }
 
   #wait(): void {

@@ -54,14 +54,15 @@ export class ScriptedTargets {
   validateList(agent: string, rows: unknown): string | undefined {
     const definition = this.#last.get(agent);
     if (definition === undefined) return this.#unknown(agent);
-    if (typeof rows === "string") {
-      const name = clientNameOfRows(rows);
-      const isOpen = definition.fromClients?.includes(name) ?? true;
-      return isOpen
-        ? undefined
-        : `${agent} does not show ${show(name)} to clients: it is not in fromClients`;
-    }
+    if (typeof rows === "string") return validateRowAccess(agent, definition, rows);
     return definition.index ? undefined : `${agent} cannot be listed: its definition has no index`;
+  }
+
+  /** Why a client cannot subscribe to an agent, or to its rows; undefined if it can. */
+  validateSubscription(agent: string, rows: unknown): string | undefined {
+    const definition = this.#last.get(agent);
+    if (definition === undefined) return this.#unknown(agent);
+    return typeof rows === "string" ? validateRowAccess(agent, definition, rows) : undefined;
   }
 
   isQuery(agent: string, type: string): boolean {
@@ -122,6 +123,16 @@ export function validateAgents(
     if (own !== type) return `its agents.${name} has the type ${type}, and that of the grid ${own}`;
   }
   return undefined;
+}
+
+function validateRowAccess(
+  agent: string,
+  { fromClients }: AgentDefinition,
+  rows: string,
+): string | undefined {
+  const name = clientNameOfRows(rows);
+  if (fromClients?.includes(name) ?? true) return undefined;
+  return `${agent} does not show ${show(name)} to clients: it is not in fromClients`;
 }
 
 function refusalOf(

@@ -13,6 +13,8 @@ export interface Sleeper {
   /** The time of day at which the client wakes, or Infinity. */
   readonly wakesAt: number;
   readonly endsEarly: (() => boolean) | undefined;
+  /** Set if it waits for an event, which may be on its way while the agents are idle. */
+  readonly awaitsEvent?: true | undefined;
   wake(): void;
 }
 
@@ -37,6 +39,9 @@ const waitLimitMs = 1500;
  * end of a child workflow.
  */
 const questionMs = 500;
+
+/** How long an event may take to arrive once the faults are over, before time is skipped. */
+const eventMs = 1000;
 
 /** After this many skips without a client waking, the next skip goes straight to a wake-up time. */
 const stepwiseSkipsMax = 100;
@@ -100,6 +105,8 @@ export class Sleepers {
     if (idleMs === undefined || this.#wake(({ wakesAt }) => wakesAt <= world.wallNow)) return;
     if (this.pending?.maySkip === false || (!skipsEarly && world.now < this.#healedAt)) return;
     if (isAnyBusy() && !this.#hasWaited(this.#wokeAt)) return;
+    const mayBeOnItsWay = world.now - Math.max(this.#movedAt, this.#healedAt) < eventMs;
+    if (mayBeOnItsWay && this.#all.values().some(({ awaitsEvent }) => awaitsEvent)) return;
     const restMs = Math.min(...Array.from(this.#all, ({ wakesAt }) => wakesAt)) - world.wallNow;
     const ms = this.#skips < stepwiseSkipsMax ? Math.min(restMs, idleMs) : restMs;
     if (ms === Infinity) return;

@@ -1,6 +1,6 @@
-// The operator of a simulated world: a client that lists entities and acts on pending work. It is
-// connected to every box, and is no agent of the grid, so a run in which it asks nothing is the
-// same as one without it.
+// The operator of a simulated world: a client that lists entities, subscribes, and acts on pending
+// work. It is connected to every box, and is no agent of the grid, so a run in which it asks nothing
+// is the same as one without it.
 
 import type { AnyMessage, Protocol } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -21,6 +21,8 @@ import { proxyOn } from "../../core/grid/parts.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
 import { AgentInspector, operatorName } from "./inspections.ts";
 import type { RunUntilOptions } from "./options.ts";
+import { SimulatedSubscriptions } from "./subscriptions.ts";
+import { eventType, subscribedType } from "../../core/messages/events.ts";
 
 /** How long the operator waits for an answer before it asks again, through the next box. */
 const retryMs = 250;
@@ -65,6 +67,7 @@ export class Operator {
   readonly #world: OperatedWorld;
   readonly #visit: (box: BoxId, envelope: Envelope) => void;
   readonly #open = new Map<unknown, (answer: AnyMessage) => void>();
+  readonly #subscriptions = new Map<string, SimulatedSubscriptions>();
   #number = 0;
   #turn = 0;
 
@@ -126,13 +129,7 @@ export class Operator {
     const message = { ...question, [requestField]: [number, world.wallNow, 0] };
     const send = () => {
       if (!this.#open.has(number)) return;
-      const boxes = this.#boxesOf(agent).filter((box) =>
-        world.isUp(box) && this.boxes?.includes(box) !== false
-      );
-      const box = boxes[this.#turn++ % boxes.length];
-      if (box !== undefined) {
-        this.#visit(box, { from: operatorName, to: agent as AgentId, message });
-      }
+      this.#send(agent, message, this.#turn++);
       world.at(world.now + retryMs, send);
     };
     this.#open.set(number, then);
@@ -140,17 +137,47 @@ export class Operator {
     return () => void this.#open.delete(number);
   }
 
+  /** @internal */
+  subscriptionsTo(agent: string): SimulatedSubscriptions {
+    const world = this.#world;
+    return this.#subscriptions.getOrInsertComputed(agent, () =>
+      new SimulatedSubscriptions({
+        agent,
+        send: (message, turn) => this.#send(agent, message, turn),
+        ask: (question, then) => void this.ask(agent, question, then),
+        after: (ms, act) => world.at(world.now + ms, act),
+      }));
+  }
+
   /**
-   * Receives an answer that a box sends to the operator.
+   * Receives what a box sends to the operator.
    *
    * @internal
    */
-  take(answer: AnyMessage): void {
+  take(box: BoxId, { from, message }: Envelope): void {
+    if (message.type !== eventType && message.type !== subscribedType) {
+      return this.#takeAnswer(message);
+    }
+    for (const [agent, subscriptions] of this.#subscriptions) {
+      if (from !== agent && from !== proxyOn(box, agent as AgentId)) continue;
+      this.#world.at(this.#world.now, () => subscriptions.hear(message));
+    }
+  }
+
+  #takeAnswer(answer: AnyMessage): void {
     if (answer.code === "indexing") return;
     const then = this.#open.get(answer[answerField]);
     this.#open.delete(answer[answerField]);
     // Run the callback after the box's current step.
     if (then !== undefined) this.#world.at(this.#world.now, () => then(answer));
+  }
+
+  #send(agent: string, message: AnyMessage, turn: number): void {
+    const boxes = this.#boxesOf(agent).filter((box) =>
+      this.#world.isUp(box) && this.boxes?.includes(box) !== false
+    );
+    const box = boxes[turn % boxes.length];
+    if (box !== undefined) this.#visit(box, { from: operatorName, to: agent as AgentId, message });
   }
 
   #boxesOf(agent: string): BoxId[] {

@@ -71,13 +71,10 @@ export class ChangeLog {
 
   /** Where a reader goes on; undefined if the log has lost some of its changes, or has other ones. */
   placeOf(position: ChangePosition): Omit<LogPlace, "mark"> | undefined {
-    const [, chunk, count, mark, ownChunk = chunk, ownCount = count] =
-      /^(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
-    if (mark === undefined) return undefined;
-    const place = { chunk: Number(ownChunk), count: Number(ownCount) };
-    const isKept = place.chunk === Number(chunk) || this.#chunkAt(place.chunk || 1) !== undefined;
-    const isKnown = this.#has({ chunk: Number(chunk), count: Number(count), mark });
-    return isKept && isKnown ? place : undefined;
+    const { place, end } = parsePosition(position) ?? {};
+    if (place === undefined || end === undefined) return undefined;
+    const isKept = place.chunk === end.chunk || this.#chunkAt(place.chunk || 1) !== undefined;
+    return isKept && this.#has(end) ? place : undefined;
   }
 
   /** The changes after a place, each with the place after it. */
@@ -134,4 +131,17 @@ export class ChangeLog {
       return text === undefined ? undefined : readJson(text) as Chunk;
     });
   }
+}
+
+/** The place of a reader, and the end that the log had then; undefined for any other text. */
+export function parsePosition(
+  position: ChangePosition,
+): { readonly place: Omit<LogPlace, "mark">; readonly end: LogPlace } | undefined {
+  const [, chunk, count, mark, ownChunk = chunk, ownCount = count] =
+    /^(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
+  if (mark === undefined) return undefined;
+  return {
+    place: { chunk: Number(ownChunk), count: Number(ownCount) },
+    end: { chunk: Number(chunk), count: Number(count), mark },
+  };
 }

@@ -626,7 +626,7 @@ export class SimulatedBox {
       },
       send: (outgoing) =>
         outgoing.to === operatorName
-          ? operator.take(outgoing.message)
+          ? operator.take(this.id, outgoing)
           : staging?.isClient(outgoing.to)
           ? staging.take(this.id, outgoing)
           : localMail.has(outgoing)
