@@ -81,7 +81,7 @@ export type RowsDefinitions = { readonly [name: string]: RowsDefinition };
 export type RowsOption<Schemas> = {
   readonly [Name in keyof Schemas]:
     & { readonly schema: Schemas[Name] }
-    & Pick<RowsDefinition, "feed" | "upgrade">
+    & Omit<RowsDefinition, "schema" | "index" | "sortable" | "search">
     & {
       index?(row: RowOfSchema<Schemas[Name]>): IndexedFields;
       search?(row: RowOfSchema<Schemas[Name]>): SearchText;

@@ -56,3 +56,18 @@ Deno.test("a scripted client lists rows with the type of their schema", () => {
     },
   });
 });
+
+Deno.test("a collection names the array that it replaces", () => {
+  defineAgent({
+    type: "channel",
+    version: 2,
+    keyedBy: "key",
+    protocol: { post: z.object({ key: z.string(), text: z.string() }) },
+    requests: { post: null },
+    durable: z.object({}),
+    rows: {
+      messages: { schema: z.object({ text: z.string() }), from: { field: "messages", version: 2 } },
+    },
+    on: { post: (_, { text }, { rows }) => void rows.messages.add({ text }) },
+  });
+});
