@@ -22,7 +22,7 @@ import {
   textOperators,
   whereOf,
 } from "../../core/messages/list_text.ts";
-import { quote } from "../../core/text/wording.ts";
+import { oneOf, quote } from "../../core/text/wording.ts";
 import { errorAnswer, type GatewayAnswer, notFound, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";
@@ -122,7 +122,9 @@ export function refuseList(
   const { agent, definition, rows } = target;
   if (!attrs.list.includes(agent)) return notListed(target);
   if (rows === undefined || exposedRowsOf(definition).includes(rows)) return undefined;
-  const why = `name ${quote(clientNameOfRows(rows))} in its fromClients`;
+  const served = exposedRowsOf(definition);
+  const others = served.length === 0 ? "" : `expected ${oneOf(served)}, or `;
+  const why = `${others}name ${quote(clientNameOfRows(rows))} in its fromClients`;
   return errorAnswer(404, `Cannot list the rows of ${quote(agent)}: ${why}`, true);
 }
 
@@ -185,7 +187,7 @@ export function operationQuestionOf(
   const known = Object.fromEntries([...filters, ...names].map((name) => [name, true]));
   const unknown = validateOptions(body.fields, known);
   if (unknown !== undefined) return invalid("body", unknown);
-  const options = withKeyCondition(body.fields);
+  const options = withKeyCondition(body.fields, rows);
   if (typeof options === "string") return invalid("body", `key: ${options}`, "key");
   return questionOfOptions(options, target, operation, "body");
 }

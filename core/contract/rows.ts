@@ -158,7 +158,7 @@ export type RowOf<G, Name> = string extends keyof G ? Record<string, unknown>
 /** Numbers sort before strings. */
 export type RowId = number | string;
 
-/** The bounds of some ids; default: all. */
+/** The bounds of some ids; default: all. A number bounds only numbers, and a string only strings. */
 export interface RowRange {
   /** Only ids above this one. */
   readonly gt?: RowId | undefined;

@@ -5,6 +5,7 @@ import { indexLimits, type IndexValue, validateIndexValue } from "../contract/in
 import { type Fields, isFields } from "../data/data.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
 import { entityKeyOf } from "../contract/entity_key.ts";
+import { mapValues } from "../data/record.ts";
 
 export const queryLimits = {
   /** The values of `in`, and those of `all`. */
@@ -95,8 +96,11 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
 }
 
 /** The options of a list of rows, with `key` as a condition in `where`. A string says what is wrong with `key`. */
-export function withKeyCondition(options: Readonly<Fields>): Readonly<Fields> | string {
-  if (!("key" in options)) return options;
+export function withKeyCondition(
+  options: Readonly<Fields>,
+  rows: unknown,
+): Readonly<Fields> | string {
+  if (!("key" in options)) return rows === undefined ? options : withTextKeys(options);
   const { key, ...others } = options;
   const { where = {} } = others;
   if (!isFields(where)) return others;
@@ -106,6 +110,19 @@ export function withKeyCondition(options: Readonly<Fields>): Readonly<Fields> | 
   // A key that is undefined by mistake must not stand for all entities.
   if (!texts.includes(undefined)) return { ...others, where: { ...where, key: { in: texts } } };
   return "expected the key of an entity, or { in: [...] }. Leave it out for all entities";
+}
+
+/** Makes a number in `where.key` name its entity, whose key is a string. */
+function withTextKeys(options: Readonly<Fields>): Readonly<Fields> {
+  const { where } = options;
+  if (!isFields(where) || where.key === undefined) return options;
+  const textOf = (value: unknown): unknown =>
+    Array.isArray(value)
+      ? value.map(textOf)
+      : isFields(value)
+      ? mapValues(value, textOf)
+      : entityKeyOf(value) ?? value;
+  return { ...options, where: { ...where, key: textOf(where.key) } };
 }
 
 function validateSearch(search: unknown): string | undefined {

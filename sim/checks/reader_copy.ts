@@ -7,18 +7,11 @@ import { differenceOf } from "../../core/text/difference.ts";
 
 type Page = RowList["rows"];
 
-/** Numbers come before strings, and strings are in the order of their code points. */
-function compareIds(a: RowId, b: RowId): number {
-  if (typeof a === "number") return typeof b === "number" ? a - b : -1;
-  if (typeof b === "number") return 1;
-  const [first, second] = [a, b].map((id) => Array.from(id, (each) => each.codePointAt(0) ?? 0));
-  const at = first?.findIndex((point, index) => point !== second?.[index]) ?? -1;
-  return at < 0 ? a.length - b.length : (first?.[at] ?? 0) - (second?.[at] ?? -1);
-}
-
-const isWithin = (id: RowId, { gt, gte, lt, lte }: RowRange): boolean =>
-  (gt === undefined || compareIds(id, gt) > 0) && (gte === undefined || compareIds(id, gte) >= 0) &&
-  (lt === undefined || compareIds(id, lt) < 0) && (lte === undefined || compareIds(id, lte) <= 0);
+const isWithin = (id: RowId, range: RowRange): boolean => {
+  const { gt, gte = id, lt, lte = id } = range;
+  return Object.values(range).every((bound) => typeof bound === typeof id) &&
+    id >= gte && id <= lte && (gt === undefined || id > gt) && (lt === undefined || id < lt);
+};
 
 export class ReaderCopy {
   readonly #entities = new Map<string, Map<RowId, unknown>>();

@@ -47,8 +47,7 @@ export function drawActs(random: () => number, mayThrow = true): unknown[] {
   return Array.from({ length: randomInteger(random, 1, 4) }, draw);
 }
 
-const compare = (a, b): number =>
-  typeof a !== typeof b ? (typeof a === "number" ? -1 : 1) : a < b ? -1 : Number(a > b);
+const compare = (a, b): number => a < b ? -1 : Number(a > b);
 
 /** Applies a change to a reader's rows, by id. */
 export function applyChange(copy: Map<unknown, unknown>, { type, id, row, range }): void {
@@ -57,7 +56,9 @@ export function applyChange(copy: Map<unknown, unknown>, { type, id, row, range 
   else {
     const holds = { gt: [1], gte: [0, 1], lt: [-1], lte: [-1, 0] };
     const isWithin = (id) =>
-      Object.entries(range).every(([name, bound]) => holds[name].includes(compare(id, bound)));
+      Object.entries(range).every(([name, bound]) =>
+        typeof id === typeof bound && holds[name].includes(compare(id, bound))
+      );
     for (const id of copy.keys()) if (isWithin(id)) copy.delete(id);
   }
 }

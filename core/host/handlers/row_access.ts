@@ -10,7 +10,7 @@ import {
 } from "../../contract/rows.ts";
 import { type Fields, isFields, kindName } from "../../data/data.ts";
 import { validateValueBytes } from "../../data/lengths.ts";
-import { sortKeyOf, valueOfSortKey } from "../../data/sort_key.ts";
+import { sortKeyOf, sortTags, valueOfSortKey } from "../../data/sort_key.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError } from "../../store.ts";
 import { endOf, type Interval } from "../../store_index.ts";
@@ -108,8 +108,11 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     });
   }
 
-  count(): number {
-    return this.#read("count", (rows) => rows.count(this.#name));
+  count(...given: unknown[]): number {
+    return this.#read("count", (rows) => {
+      if (given.length > 0) throw new TypeError("count takes no range, and counts all rows");
+      return rows.count(this.#name);
+    });
   }
 
   #textOf(rows: HandlerRows, id: RowId, position: string): string | undefined {
@@ -176,6 +179,11 @@ export class RowAccess implements RowCollection<Fields, unknown> {
   }
 }
 
+const positionsByType = {
+  number: [sortTags.number, sortTags.string],
+  string: [sortTags.string, allPositions[1]],
+} as const;
+
 function positionOf(id: unknown): string {
   if (typeof id === "string" && id.length > rowLimits.idLength) {
     throw new RangeError(
@@ -188,7 +196,10 @@ function positionOf(id: unknown): string {
   throw new TypeError(`the id is ${kindName(id)}, expected a number or a string`);
 }
 
-/** Only a list takes a bound that is undefined, since that would widen a deletion by mistake. */
+/**
+ * A bound admits only ids of its own type, as in the `where` of a client's list. Only a list takes a bound that is
+ * undefined, since that would widen a deletion by mistake.
+ */
 function rangeOf(options: RowRange, known: typeof rangeOptions): Interval {
   const problem = validateOptions(options, known);
   if (problem !== undefined) throw new TypeError(problem);
@@ -199,8 +210,10 @@ function rangeOf(options: RowRange, known: typeof rangeOptions): Interval {
     }
     const position = positionOf(id);
     const bound = name === "gt" || name === "lte" ? endOf(position) : position;
-    if (name.startsWith("gt")) low = bound > low ? bound : low;
-    else high = bound < high ? bound : high;
+    const [first, end] = positionsByType[typeof id === "string" ? "string" : "number"];
+    const [from, to] = name.startsWith("gt") ? [bound, end] : [first, bound];
+    if (from > low) low = from;
+    if (to < high) high = to;
   }
   return [low, high];
 }

@@ -71,6 +71,7 @@ Deno.test("rows refuse what they cannot store, and name the collection", () => {
       /unknown option "before"/,
     ],
     [(rows) => rows.delete({ before: undefined }), /Cannot delete from messages/],
+    [(rows) => rows.count({ gt: 1 }), /count takes no range/],
     [(rows) => rows.list({ limit: 1001 }), /limit is 1001, expected 1 to 1000/],
     [(rows) => rows.list({ order: "down" }), /order is "down", expected "asc" or "desc"/],
     [(rows) => Array.from({ length: 1001 }, (_, id) => rows.get(id)), /at most 1000 rows/],
@@ -78,6 +79,15 @@ Deno.test("rows refuse what they cannot store, and name the collection", () => {
   for (const [mistake, why] of mistakes) assertMatch(agent.run(mistake), why);
   assertMatch(agent.run((rows) => rows.add({ text: "" }), "read"), /for a query/);
   assertEquals([agent.run((rows) => rows.count()), agent.status.entities], [0, 0]);
+});
+
+Deno.test("a bound admits only ids of its own type", () => {
+  const agent = new Channels();
+  agent.run((rows) => [1, 2, "1", "b"].forEach((id) => rows.put(id, { text: "" })));
+  const idsIn = (range) => agent.run((rows) => rows.list(range).map(({ id }) => id));
+  assertEquals([{ gt: 1 }, { lt: "b" }, { gt: 1, lt: "b" }].map(idsIn), [[2], ["1"], []]);
+  assertEquals(agent.run((rows) => rows.delete({ gt: 0 })), 2);
+  assertEquals(idsIn({}), ["1", "b"]);
 });
 
 Deno.test("put replaces a row, and keeps the fields that only newer code knows", () => {

@@ -20,7 +20,6 @@ import { invalidAt } from "../../messages/failure.ts";
 import { isLostRow, isStoreError } from "../../store.ts";
 import type { Interval } from "../../store_index.ts";
 import { ChangeLog, type LoggedChange } from "../collections/change_log.ts";
-import { allPositions } from "../collections/entity_rows.ts";
 import { startMarkOf } from "../collections/step_changes.ts";
 import type { Step } from "../step.ts";
 import { emittedLogOf } from "../work/emitted_log.ts";
@@ -104,9 +103,11 @@ function showChange(
 /** The bounds that a handler has given. A bound that ends in `!` comes right after its id. */
 function rangeOf([low, high]: Interval): RowRange {
   const idOf = (bound: string) => valueOfSortKey(`${bound.slice(0, -1)} `) as RowId;
+  // An end that the handler has left open is no sort key.
+  const isGiven = (bound: string) => /.[ !]$/.test(bound);
   return {
-    ...low !== allPositions[0] && { [low.endsWith(" ") ? "gte" : "gt"]: idOf(low) },
-    ...high !== allPositions[1] && { [high.endsWith(" ") ? "lt" : "lte"]: idOf(high) },
+    ...isGiven(low) && { [low.endsWith(" ") ? "gte" : "gt"]: idOf(low) },
+    ...isGiven(high) && { [high.endsWith(" ") ? "lt" : "lte"]: idOf(high) },
   };
 }
 

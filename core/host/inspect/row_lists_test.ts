@@ -185,6 +185,7 @@ Deno.test("a mistake in a collection's index is named when the agent is defined"
     "index: it has the field id": [{ index: ({ text }) => ({ id: text }) }],
     'sortable names "at", which index does not return': [{ ...byText, sortable: ["at"] }],
     "search is not a function": [{ search: "text" }],
+    "Write rows.messages": [{}, { fromClients: ["messages"] }],
     "rows.mails, which is no collection": [{}, { fromClients: ["rows.mails"] }],
   };
   for (const [why, parts] of Object.entries(mistakes)) {

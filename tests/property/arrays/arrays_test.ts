@@ -24,8 +24,11 @@ const keys = ["", "a", "b", "\\", "é"];
 
 const rank = (id) => typeof id === "string" ? Infinity : id;
 
-const isWithin = (id, { gt = -1, gte = -1, lt, lte }) =>
-  rank(id) > gt && rank(id) >= gte && !(rank(id) >= lt) && !(rank(id) > lte);
+/** All drawn bounds are numbers. */
+const isWithin = (id, range) =>
+  typeof id === "string"
+    ? Object.keys(range).length === 0
+    : !(id <= range.gt || id < range.gte || id >= range.lt || id > range.lte);
 
 /** The messages of one channel. Only one id is a string. */
 class Model {

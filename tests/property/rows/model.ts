@@ -7,6 +7,7 @@ const compare = (a, b) =>
   typeof a !== typeof b ? (typeof a === "number" ? -1 : 1) : a < b ? -1 : a > b ? 1 : 0;
 
 const isWithin = (id, { gt, gte, lt, lte }) =>
+  [gt, gte, lt, lte].every((bound) => bound === undefined || typeof bound === typeof id) &&
   (gt === undefined || compare(id, gt) > 0) && (gte === undefined || compare(id, gte) >= 0) &&
   (lt === undefined || compare(id, lt) < 0) && (lte === undefined || compare(id, lte) <= 0);
 
