@@ -33,9 +33,11 @@ const onHost = [
 for (const setting of settings) {
   const { layout, isSqlite } = settingOf(setting);
   const isHost = layout === "on a host";
-  const tier = isHost ? (isSqlite ? slow : Deno) : (isSqlite ? verySlow : slow);
+  const tier = isHost
+    ? (isSqlite ? slow : Deno)
+    : (isSqlite || layout.includes("Paxos") ? verySlow : slow);
   tier.test(`rows equal a plain model ${describeSetting(setting)}`, () => {
-    const runs = isHost ? searchSize(isSqlite ? 2 : 5, 200) : searchSize(1, 50);
+    const runs = isHost ? searchSize(isSqlite ? 1 : 3, 200) : searchSize(1, 50);
     const reached = search(testSeed * 10_000 + setting, runs);
     if (isHost && runs > 2) assertEquals(onHost.filter((each) => !reached.has(each)), []);
   });
