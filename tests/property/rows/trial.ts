@@ -53,6 +53,8 @@ export class Trial {
   }
 
   play(moves: number): void {
+    // These grids found their groups only in the first start, so no crash may come before that.
+    this.#read(keys[0], readAll);
     for (let move = 1; move <= moves; move++) {
       this.#move();
       if (move % Math.ceil(moves / 3) === 0) this.#change();
