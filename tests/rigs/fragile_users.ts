@@ -48,8 +48,11 @@ export class Users extends ChangingCode {
     // The operator would hide `indexing`, and ask again.
     const { operator } = this.world;
     const take = operator.take.bind(operator);
-    operator.take = (answer) =>
-      take(answer.code === "indexing" ? { ...answer, code: "unknown" } : answer);
+    operator.take = (box, { message, ...envelope }) =>
+      take(box, {
+        ...envelope,
+        message: message.code === "indexing" ? { ...message, code: "unknown" } : message,
+      });
     this.world.runFor(1000);
   }
 

@@ -150,7 +150,8 @@ export class SimulatedPlacement implements Placement {
     });
     // The operator would hide `indexing`, and ask again.
     const take = operator.take.bind(operator);
-    operator.take = ({ code, ...answer }) => take({ ...answer, hiddenCode: code });
+    operator.take = (box, { message: { code, ...answer }, ...envelope }) =>
+      take(box, { ...envelope, message: { ...answer, hiddenCode: code } });
     for (const box of newStores ? this.#stages.all.boxes : []) {
       this.#world.dataOn(box).stores = newStores();
     }
