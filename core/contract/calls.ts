@@ -10,15 +10,22 @@ import type {
   Question,
   Received,
 } from "./message.ts";
+import type {
+  AnswerTable,
+  MessagesOf,
+  QueryTable,
+  RequestTable,
+  ServedBy,
+} from "./declared_requests.ts";
 
-/** The definition of a called agent, or a part of it: `{ protocol, requests, queries } as const`. */
+/** The definition of a called agent, or a part of it: `{ requests, queries } as const`. */
 export interface CalledDefinition {
-  /** The schemas of its requests and queries, and of their answers. */
-  readonly protocol: Protocol;
-  /** Its requests, each with the type of its answer, or with `null`. */
-  readonly requests?: Readonly<Record<string, string | null>>;
-  /** Its queries, each with the type of its answer. */
-  readonly queries?: Readonly<Record<string, string>>;
+  /** See {@linkcode Agent.protocol}. */
+  readonly protocol?: Protocol;
+  /** See {@linkcode Agent.requests}. */
+  readonly requests?: RequestTable;
+  /** See {@linkcode Agent.queries}. */
+  readonly queries?: QueryTable;
 }
 
 /**
@@ -30,15 +37,6 @@ export type CalledDefinitions = { readonly [agent: string]: CalledDefinition };
 
 /** The type of the answer to a request that is declared with `null`. */
 export const doneType = "done";
-
-/**
- * The requests of an agent, each with the type of its answer, or with `null` if that has no fields.
- *
- * @internal
- */
-export type Requests<P extends Protocol> = {
-  readonly [Q in keyof P & string]?: (keyof P & string) | null;
-};
 
 /**
  * The protocol of an agent as its callers see it.
@@ -57,13 +55,13 @@ export type Offered<P extends Protocol, Ans> = null extends Ans[keyof Ans] ? Ans
  * @internal
  */
 type ProtocolAt<C, N> = C[N & keyof C] extends infer D extends CalledDefinition
-  ? typeof answerTypes extends keyof D["protocol"] ? D["protocol"]
-  : Offered<
-    D["protocol"],
-    & (D extends { readonly requests: infer Req } ? Req : unknown)
-    & (D extends { readonly queries: infer Qry } ? Qry : unknown)
-  >
+  ? D extends { readonly protocol: infer P extends Protocol }
+    ? typeof answerTypes extends keyof P ? P : OfferedBy<D>
+  : OfferedBy<D>
   : never;
+
+/** @internal */
+type OfferedBy<Parts> = Offered<MessagesOf<Parts>, AnswerTable<ServedBy<Parts>>>;
 
 /** @internal */
 type AnswersIn<P> = P extends { readonly [answerTypes]?: infer Ans } ? Ans : never;

@@ -11,12 +11,13 @@ import { fieldsOf, isObject, mapValues, ownValue } from "../data/record.ts";
 import { bodyFor } from "../schema/fields/message.ts";
 import { type Schema, validate } from "../schema/schema.ts";
 import { doneSchema } from "./returned_answers.ts";
+import { expandDeclarations, validateDeclarations } from "./declared_requests.ts";
 
 /** The parts of an agent or a workflow that declare its questions. */
 export interface Asker {
   readonly protocol?: Protocol | undefined;
   readonly asks?: Readonly<Record<string, string | undefined>> | undefined;
-  readonly calls?: CalledDefinitions | undefined;
+  readonly calls?: Readonly<Record<string, CalledAgent>> | undefined;
 }
 
 export interface DeclaredQuestion {
@@ -100,7 +101,8 @@ const ofParents: readonly string[] = ["workflow.start", "workflow.cancel"];
 
 /** Reduces each called agent to what its caller needs. The result is again a value for `calls`. */
 export function calledAgentsOf(calls: CalledDefinitions): Record<string, CalledAgent> {
-  return mapValues(calls, ({ protocol, requests, queries }) => {
+  return mapValues(calls, (callee) => {
+    const { protocol, requests, queries } = expandDeclarations(callee);
     const offered = Object.entries({ ...requests, ...queries })
       .filter(([type]) => !ofParents.includes(type))
       .map(([type, answer]) => [type, answer ?? doneType] as const);
@@ -135,9 +137,12 @@ export function validateCalls(
       return `calls names ${name}, expected a name without dots, other than ovid and workflow. Rename that agent, or use asks`;
     }
     if (callee === undefined) return `calls.${agent} is undefined. ${circleAdvice}`;
-    if (!isObject(fieldsOf(callee).protocol)) {
+    const { protocol, requests, queries } = fieldsOf(callee);
+    if (![protocol, requests, queries].some(isObject)) {
       return `calls.${agent} is neither the definition of an agent nor a part of one, such as { protocol, requests }`;
     }
+    const malformed = validateDeclarations(callee, isSchema);
+    if (malformed !== undefined) return `calls.${agent}.${malformed}`;
   }
   for (const [agent, { protocol, requests }] of Object.entries(calledAgentsOf(calls))) {
     const types = Object.keys(requests);

@@ -1,7 +1,6 @@
 // What a box tells a client in its hello about the agent that the client follows: the types of messages that need the
 // identity of a request (see ../contract/tags.ts). A box that says nothing has an agent without such types.
 
-import type { AgentParts } from "../contract/agent.ts";
 import type { AgentDefinition, Served } from "../contract/definition.ts";
 import { fieldsOf } from "../data/record.ts";
 import { type Schema, stepsOf, validate } from "../schema/schema.ts";
@@ -9,9 +8,7 @@ import { bodyFor } from "../schema/fields/message.ts";
 
 /** What an agent of this type serves. */
 export function servedBy(
-  definition:
-    & Pick<AgentParts, "protocol" | "requests" | "queries">
-    & Pick<AgentDefinition, "derived">,
+  definition: Pick<AgentDefinition, "protocol" | "requests" | "queries" | "derived">,
 ): Served {
   if (definition.derived?.served !== undefined) return definition.derived.served;
   const requests = Object.keys(definition.requests ?? {});

@@ -3,7 +3,16 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { compile } from "./compile.ts";
-import { caller, counter, generic, service, shop, steps, workflow } from "./programs.ts";
+import {
+  caller,
+  counter,
+  declaredShop,
+  generic,
+  service,
+  shop,
+  steps,
+  workflow,
+} from "./programs.ts";
 
 type Slip = readonly [
   program: string,
@@ -36,7 +45,7 @@ const paid = '{ status: "paid", lines: [], cents: 0 }';
 const payment = 'type: "pay", order: "a"';
 
 /** The cause must be within the first 160 characters of an error that has at most three lines. */
-const commonest:
+const commonSlips:
   readonly (readonly [program: string, right: string | RegExp, wrong: string, cause: string])[] = [
     // An answer lacks a field.
     [shop, counts, "cents: 1", "The answer lacks the field count"],
@@ -100,6 +109,12 @@ const commonest:
     [steps, "return taken", "return {}", "The output lacks the field seats"],
   ];
 
+const commonest = [
+  ...commonSlips,
+  ...commonSlips.filter(([program, right]) => program === shop && right !== 'add: "total", ')
+    .map(([, ...slip]) => [declaredShop, ...slip] as const),
+];
+
 /** Misspelt names in the program `caller`. The first line of the first error must have the name. */
 const misspellings: readonly (readonly [right: string, name: string, misspelt: string])[] = [
   ['"stock", { type: "get", item: "tea"', "stock", "stok"],
@@ -129,7 +144,18 @@ const widened = shop.replace(payment, payment.replace("pay", "refund"))
   'const open = { ...order, fromClients: ["add", "refund"] };';
 
 Deno.test("tsc names each planted slip, and accepts the programs without them", async () => {
-  const right = [service, counter, workflow, generic, caller, shop, steps, widened, ...accepted];
+  const right = [
+    service,
+    counter,
+    workflow,
+    generic,
+    caller,
+    shop,
+    declaredShop,
+    steps,
+    widened,
+    ...accepted,
+  ];
   const planted = slips.map(([program, before, after]) => program.replace(before, after));
   const misspelt = misspellings.map(([text, name, wrong]) =>
     caller.replace(text, text.replace(name, wrong))

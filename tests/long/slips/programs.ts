@@ -334,3 +334,14 @@ export async function book(client: AgentClient<typeof trip>): Promise<z.infer<ty
   return (await client.ask({ type: "start", key: "a", input: null })).output;
 }
 `;
+
+/** {@linkcode shop}, with each request declared in one place. */
+export const declaredShop: string = shop.replace(
+  /protocol: \{\n[^]*?queries: .*/,
+  `requests: {
+    add: { input: key.extend({ line }), output: z.object({ cents: z.int(), count: z.int() }) },
+    pay: { input: key, output: view },
+    refund: { input: key },
+  },
+  queries: { get: { input: key, output: view } },`,
+).replace('type: "view"', 'type: "pay.done"');
