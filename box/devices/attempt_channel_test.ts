@@ -3,7 +3,6 @@
 import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
 import type { Activities, ActivityContextOf } from "../../core/contract/activity_types.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import type { Emitted } from "../../core/activities/emitted.ts";
 import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { speaker, subscription } from "../../tests/rigs/speaker.ts";
@@ -11,6 +10,7 @@ import { startLoneBox } from "../../tests/rigs/lone_box.ts";
 import { silent } from "../telemetry/logger.ts";
 import { emitLimits } from "./attempt_channel.ts";
 import { slow } from "../../tests/rigs/slow.ts";
+import { type Emitted } from "../../core/contract/activity.ts";
 
 async function start(speak: Activities<typeof speaker>["speak"], text = "") {
   const clock = new TestClock();

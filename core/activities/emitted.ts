@@ -3,6 +3,7 @@
 import {
   type ActivityDeclarations,
   type ActivityStart,
+  type Emitted,
   NonRetryableError,
 } from "../contract/activity.ts";
 import type { AnyMessage, Protocol } from "../contract/agent.ts";
@@ -12,23 +13,6 @@ import { fieldsOf, ownValue } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { describeMismatch } from "../schema/schema.ts";
 import { bodyFor } from "../schema/fields/message.ts";
-
-/** What an event has beside its own fields. */
-export type Emitted = {
-  /** The attempt that has emitted it; absent if a handler has published it. */
-  readonly "ovid.attempt"?: {
-    /** The name of the activity. */
-    readonly activity: string;
-    /** What `ctx.run` has returned: the same in all attempts. */
-    readonly run: string;
-    /** Differs for each attempt, also for one that is repeated under the same number. */
-    readonly id: string;
-    /** The `attempt` of its context. */
-    readonly number: number;
-    /** How many events the attempt has emitted before this one. */
-    readonly index: number;
-  };
-};
 
 /** The agent whose protocol an event must be in. */
 export interface Emitter {

@@ -11,7 +11,7 @@ import type {
   Received,
 } from "./message.ts";
 import type {
-  AnswerTable,
+  AnswerNames,
   MessagesOf,
   QueryTable,
   RequestTable,
@@ -61,7 +61,7 @@ type ProtocolAt<C, N> = C[N & keyof C] extends infer D extends CalledDefinition
   : never;
 
 /** @internal */
-type OfferedBy<Parts> = Offered<MessagesOf<Parts>, AnswerTable<ServedBy<Parts>>>;
+type OfferedBy<Parts> = Offered<MessagesOf<Parts>, AnswerNames<ServedBy<Parts>>>;
 
 /** @internal */
 type AnswersIn<P> = P extends { readonly [answerTypes]?: infer Ans } ? Ans : never;

@@ -67,7 +67,7 @@ type SchemaOf<Own, Table, Type> = Type extends keyof Own ? Own[Type]
  *
  * @internal
  */
-export type AnswerTable<Table> = [DeclaredIn<Table>] extends [never] ? Table : {
+export type AnswerNames<Table> = [DeclaredIn<Table>] extends [never] ? Table : {
   readonly [Type in keyof Table]: Table[Type] extends Required<RequestDeclaration>
     ? `${Type & string}.done`
     : Table[Type] extends RequestDeclaration ? null

@@ -1,7 +1,6 @@
 // `subscribe` as programs call it, so that a client and the simulator share the checks of its options, and the shape of
 // its events.
 
-import type { Emitted } from "../activities/emitted.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import { entityKeyOf, inexactKey, isInexactKey } from "../contract/entity_key.ts";
 import type { RowId, RowRange } from "../contract/rows.ts";
@@ -10,6 +9,7 @@ import { changeLimits, type Resumable } from "./changes.ts";
 import type { Missed } from "./events.ts";
 import type { Wanted } from "./follower.ts";
 import type { Topic } from "./subscriber.ts";
+import { type Emitted } from "../contract/activity.ts";
 
 /** A change of an entity's rows. `row` is the row as it is now, whether it is new or not. */
 export type RowEvent<Row = Record<string, unknown>> = WithCursor<

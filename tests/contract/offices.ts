@@ -8,11 +8,14 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { Box } from "../../box/box.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 import { ClientLink } from "../../client/link.ts";
-import { type ActivityContext, NonRetryableError } from "../../core/contract/activity.ts";
+import {
+  type ActivityContext,
+  type Emitted,
+  NonRetryableError,
+} from "../../core/contract/activity.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Emitted } from "../../core/activities/emitted.ts";
 import { eventType, subscribedType, subscribeType } from "../../core/messages/events.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { agentId, type BoxId } from "../../core/id.ts";

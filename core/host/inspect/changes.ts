@@ -1,6 +1,5 @@
 // Answers `ovid.changes` (../../messages/changes.ts): what has changed in one entity after a position.
 
-import type { Emitted } from "../../activities/emitted.ts";
 import type { RowId, RowRange } from "../../contract/rows.ts";
 import type { Json } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
@@ -25,6 +24,7 @@ import type { Step } from "../step.ts";
 import { emittedLogOf } from "../work/emitted_log.ts";
 import { ListedCollection } from "./listed_collection.ts";
 import { InspectionRefusal } from "./refusal.ts";
+import { type Emitted } from "../../contract/activity.ts";
 
 /** The most changes of one result. */
 const changesMax = 256;
