@@ -43,7 +43,7 @@ class Shell implements Disposable {
   constructor() {
     copyTree(projectPath("examples"), join(this.path, "examples"));
     // The types of these examples are wrong until Hono is installed.
-    for (const name of ["conduit", "helpdesk", "hono", "recipes"]) {
+    for (const name of ["conduit", "helpdesk", "hono", "recipes", "team_chat"]) {
       Deno.removeSync(join(this.path, "examples", name), { recursive: true });
     }
     // One of the original's tests; conformance_test.ts runs all of them.

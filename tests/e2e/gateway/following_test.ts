@@ -4,6 +4,7 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { EventSource } from "eventsource";
 import { AgentClient } from "ovid/client";
 import { pick, randomInteger, seededRandom } from "../../../core/random.ts";
+import { pause } from "../../../transport/pause.ts";
 import { eventually } from "../../eventually.ts";
 import { applyChange } from "../../rigs/fed_rows.ts";
 import { RealBoxes } from "../shared/real_boxes.ts";
@@ -45,7 +46,6 @@ export default defineAgent({
 /** Emits five tokens, and five more once the file "go" exists. */
 const activities = `
 import { existsSync } from "node:fs";
-import { pause } from "../../../transport/pause.ts";
 export default {
   async talk(_, { emit }) {
     for (let at = 0; at < 10; at++) {
