@@ -113,6 +113,7 @@ const calls: Record<string, () => unknown> = {
   "Flow.child": inRun((flow) => flow.child("other", null, stray)),
   "ScriptedContext.list": inScript((client) => client.list("notes", stray)),
   "ScriptedContext.count": inScript((client) => client.count("notes", stray)),
+  "ScriptedContext.subscribe": inScript((client) => client.subscribe("notes", stray)),
   "ScriptedContext.until": inScript((client) => client.until(() => true, stray)),
   "StandInContextOf.callBack"() {
     const standIn = sim.defineStandIn({

@@ -91,7 +91,7 @@ function itemOf([id, { author, text, parent, isEdited, reactions, assist }]) {
   const item = make("li", `${author}: ${shown}${isEdited ? " (edited)" : ""}`, { className });
   const offer = (label, onclick) => item.append(make("button", label, { onclick }));
   const isOn = !reactions.some(({ user }) => user === me);
-  offer(`👍 ${reactions.length}`, () => act("react", { id, emoji: "👍", isOn }));
+  offer(`+1 (${reactions.length})`, () => act("react", { id, emoji: "+1", isOn }));
   offer("reply", () => send("post", { parent: parent ?? id }, prompt("Your reply")));
   if (author === me) offer("edit", () => send("edit", { id }, prompt("The new text", text)));
   if (author === me) offer("delete", () => act("remove", { id }));

@@ -150,7 +150,7 @@ Deno.test("200 readers end with the stored rows, through reconnects, kill -9 and
     const headers = { "last-event-id": after };
     const { body } = await fetch(`${url}/rows/notes/events?key=${key}`, { headers, signal });
     let rest = "";
-    for await (const text of body.pipeThrough(new TextDecoderStream())) {
+    for await (const text of body.pipeThrough(new TextDecoderStream(), { signal })) {
       const frames = (rest + text).split("\n\n");
       rest = frames.pop();
       for (
@@ -178,7 +178,10 @@ Deno.test("200 readers end with the stored rows, through reconnects, kill -9 and
           : client.subscribe({ rows: "notes", key, after, signal });
         for await (const event of events) {
           if (event.type !== "ovid.missed") applyChange(reader.copy, event);
-          else [gaps, reader.copy] = [gaps + 1, (await load(client, key)).copy];
+          else {
+            gaps++;
+            reader.copy = (await load(client, key)).copy;
+          }
           reader.cursor = event.cursor;
         }
       } catch (error) {

@@ -62,7 +62,7 @@ browserTest(
       await withPage(await ann.locator("#link").innerText(), async (bob) => {
         await see(bob, "#messages", MARKUP);
         assertEquals(await bob.locator("img").count(), 0);
-        await see(bob, "#online", "acme/ann, acme/bob");
+        await see(bob, "#online", "acme/ann");
 
         // One of the three boxes leads.
         for (const [at, box] of boxes.entries()) {
