@@ -48,7 +48,8 @@ export async function ovidChat(site: TurnSite, agent: string): Promise<OvidChat>
 
 /** Waits until a box has been idle for longer than it may put off a flush, which grows with the flush before it. */
 async function awaitFlushed(pid: number, messages: number): Promise<void> {
-  const busyUsPerSecond = 40_000;
+  // A scrub takes about a twentieth of a processor, for minutes.
+  const busyUsPerSecond = 100_000;
   for (let idleSeconds = 0; idleSeconds < Math.min(16, 2 + messages / 3000);) {
     const before = processorUsOf(pid);
     await sleep(1000);
