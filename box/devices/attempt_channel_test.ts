@@ -10,7 +10,7 @@ import { startLoneBox } from "../../tests/rigs/lone_box.ts";
 import { silent } from "../telemetry/logger.ts";
 import { emitLimits } from "./attempt_channel.ts";
 import { slow } from "../../tests/rigs/slow.ts";
-import { type Emitted } from "../../core/contract/activity.ts";
+import type { Emitted } from "../../core/contract/activity.ts";
 
 async function start(speak: Activities<typeof speaker>["speak"], text = "") {
   const clock = new TestClock();

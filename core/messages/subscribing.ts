@@ -9,7 +9,7 @@ import { changeLimits, type Resumable } from "./changes.ts";
 import type { Missed } from "./events.ts";
 import type { Wanted } from "./follower.ts";
 import type { Topic } from "./subscriber.ts";
-import { type Emitted } from "../contract/activity.ts";
+import type { Emitted } from "../contract/activity.ts";
 
 /** A change of an entity's rows. `row` is the row as it is now, whether it is new or not. */
 export type RowEvent<Row = Record<string, unknown>> = WithCursor<

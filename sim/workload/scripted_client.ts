@@ -27,7 +27,7 @@ import type { StandIn } from "../world/devices/stand_in.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 import type { Missed } from "../../core/messages/events.ts";
 import type { EmittedEvent, RowEvent } from "../../core/messages/subscribing.ts";
-import { type Emitted } from "../../core/contract/activity.ts";
+import type { Emitted } from "../../core/contract/activity.ts";
 
 /**
  * What a step yields. Only a {@linkcode ScriptedContext} makes one.

@@ -24,7 +24,7 @@ import type { Step } from "../step.ts";
 import { emittedLogOf } from "../work/emitted_log.ts";
 import { ListedCollection } from "./listed_collection.ts";
 import { InspectionRefusal } from "./refusal.ts";
-import { type Emitted } from "../../contract/activity.ts";
+import type { Emitted } from "../../contract/activity.ts";
 
 /** The most changes of one result. */
 const changesMax = 256;
