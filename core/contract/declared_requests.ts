@@ -35,17 +35,19 @@ type DeclaredIn<Table> = {
 }[keyof Table];
 
 /**
- * An agent's own `protocol`, and the messages that its requests and queries declare.
+ * An agent's own `protocol`, and the messages that its requests and queries declare. Without the `as`, the compiler
+ * would put `SchemaOf` in place of a generic index, and find a call to an agent with many requests too complex.
  *
  * @internal
  */
 export type WholeProtocol<Own extends Protocol, Table> = [DeclaredIn<Table>] extends [never] ? Own
   : {
-    readonly [Type in keyof Own | DeclaredIn<Table> | OutputTypes<Table>]: SchemaOf<
-      Own,
-      Table,
-      Type
-    >;
+    readonly [Type in keyof Own | DeclaredIn<Table> | OutputTypes<Table> as Type & string]:
+      SchemaOf<
+        Own,
+        Table,
+        Type
+      >;
   } extends infer Whole extends Protocol ? Whole
   : never;
 

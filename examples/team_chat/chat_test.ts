@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import type { AnyMessage } from "ovid";
 import { rig } from "ovid/sim";
 import assistant from "./assistant.ts";
 import channel from "./channel.ts";
@@ -7,20 +8,22 @@ import digest from "./digest.ts";
 import user from "./user.ts";
 
 const [ann, bob] = ["acme/ann", "acme/bob"];
+const none = { type: "no answer" };
 const room = "acme/general";
 
 /** A channel that Ann has founded, and to which she has added Bob. */
 function setUp(isPrivate = false) {
   const channels = rig(channel);
-  const send = (type, user, fields = {}) =>
-    channels.request("web", { type, channel: room, user, ...fields }).answer;
+  const send = (type: string, user: string, fields = {}): AnyMessage =>
+    channels.request("web", { type, channel: room, user, ...fields }).answer ?? none;
   for (const user of [ann, bob]) send("admit", user, { by: ann, isPrivate });
   const texts = () => channels.rows(room, "messages").map(({ row }) => row.text);
   return { channels, send, texts };
 }
 
 Deno.test("a channel admits no stranger, no banned user, and no uninvited one if it is private", () => {
-  const admits = ({ send }, user, by = user) => send("admit", user, { by, isPrivate: false }).ok;
+  const admits = ({ send }: ReturnType<typeof setUp>, user: string, by = user) =>
+    send("admit", user, { by, isPrivate: false }).ok;
   const [open, closed] = [setUp(), setUp(true)];
   open.send("ban", bob);
   assertEquals(["acme/cy", "umb/eve", bob].map((user) => admits(open, user)), [true, false, false]);
@@ -30,7 +33,7 @@ Deno.test("a channel admits no stranger, no banned user, and no uninvited one if
 
 Deno.test("only its author edits or deletes a message, and the search follows", () => {
   const { channels, send } = setUp();
-  const hits = (search) => channels.count({ rows: "messages", search });
+  const hits = (search: string) => channels.count({ rows: "messages", search });
   send("post", ann, { text: "old" });
   assertEquals([send("edit", bob, { id: 1, text: "x" }).ok, send("remove", bob, { id: 1 }).ok], [
     false,
@@ -69,7 +72,7 @@ Deno.test("only its founder sets a channel's retention, which deletes the old me
 
 Deno.test("a user is online for a while after a beat", () => {
   const { channels, send } = setUp();
-  const beat = (user) => send("beat", user, { isTyping: false }).online;
+  const beat = (user: string) => send("beat", user, { isTyping: false }).online;
   assertEquals([beat(ann), beat(bob), beat("acme/cy")], [[ann], [ann, bob], []]);
   channels.advance(30_000);
   assertEquals(beat(bob), [bob]);
@@ -77,8 +80,9 @@ Deno.test("a user is online for a while after a beat", () => {
 
 Deno.test("a workspace is founded once, and an erasure drops the scheduled messages", () => {
   const users = rig(user, { wallNow: 0 });
-  const send = (type, user, fields = {}) => users.request("web", { type, user, ...fields }).answer;
-  const register = (user, by?) =>
+  const send = (type: string, user: string, fields = {}): AnyMessage =>
+    users.request("web", { type, user, ...fields }).answer ?? none;
+  const register = (user: string, by?: string) =>
     send("register", user, { by, email: `${user.slice(5)}@example.com`, tokenHash: "0" });
   assertEquals([register(ann).ok, register(bob).code, register(bob, "umb/eve").ok], [
     true,
@@ -107,9 +111,9 @@ Deno.test("only the asker approves a ticket", () => {
   runs.answerLists("channels", channels);
   runs.finish("model", { text: "", call: { tool: "ticket", argument: "x" } });
   runs.answer("channels.assist", { type: "done" });
-  const decide = (user) =>
+  const decide = (user: string) =>
     runs.request("web", { type: "decide", key: "r", user, turn: 0, approve: true }).answer;
-  assertEquals(decide(bob).code, "unexpected");
+  assertEquals(decide(bob)?.code, "unexpected");
   decide(ann);
   assertEquals(runs.activities.map(({ name }) => name), ["ticket"]);
 });

@@ -26,6 +26,7 @@ export interface Clients {
 
 type Env = { Variables: { user: string; channel: string } };
 type Call = Context<Env>;
+type Change = { id: number; text: string; emoji: string; isOn: boolean; days: number };
 
 const hashOf = (token: string) => createHash("sha256").update(token).digest("hex");
 const fileOf = (name: string) => readFileSync(new URL(name, import.meta.url), "utf8");
@@ -33,7 +34,10 @@ const who = (c: Call) => ({ user: c.get("user"), channel: c.get("channel") });
 const once = (c: Call) => (
   { idempotencyKey: `${c.get("user")} ${c.req.header("Idempotency-Key") ?? randomUUID()}` }
 );
-const bodyOf = (c: Call) => c.req.json().catch(() => Promise.reject(new HTTPException(400)));
+/** The agents' schemas check the fields, so `Body` only says what is expected. */
+const bodyOf = async <Body>(c: Call): Promise<Body> => ({
+  ...await c.req.json<Body>().catch(() => Promise.reject(new HTTPException(400))),
+});
 const outcome = (c: Call, answer: object) =>
   c.json(answer, "ok" in answer && !answer.ok ? 403 : 200);
 
@@ -46,7 +50,7 @@ export function createApp({ users, channels, assistants, digests, erasures }: Cl
 
   /** Answers with the link that logs the new user in. */
   async function register(c: Call, by?: string) {
-    const { user, email } = await bodyOf(c);
+    const { user, email } = await bodyOf<{ user: string; email: string }>(c);
     const token = randomUUID();
     const { ok } = await users.ask({ type: "register", user, by, email, tokenHash: hashOf(token) });
     if (ok) await digests.ask({ type: "start", key: user, input: { user } });
@@ -108,30 +112,32 @@ export function createApp({ users, channels, assistants, digests, erasures }: Cl
   });
   app.post("/api/c/:name/join", async (c) => {
     const { user: by, channel } = who(c);
-    const { user = by, isPrivate = false } = await bodyOf(c);
+    const { user = by, isPrivate = false } = await bodyOf<{ user?: string; isPrivate?: boolean }>(
+      c,
+    );
     return outcome(c, await users.ask({ type: "join", user, channel, by, isPrivate }, once(c)));
   });
-  app.post(
-    "/api/c/:name/schedule",
-    async (c) =>
-      outcome(c, await users.ask({ ...await bodyOf(c), type: "schedule", ...who(c) }, once(c))),
-  );
-  app.post(
-    "/api/c/:name/beat",
-    async (c) => c.json(await channels.ask({ ...await bodyOf(c), type: "beat", ...who(c) })),
-  );
+  app.post("/api/c/:name/schedule", async (c) => {
+    const { text, at } = await bodyOf<{ text: string; at: number }>(c);
+    return outcome(c, await users.ask({ type: "schedule", ...who(c), text, at }, once(c)));
+  });
+  app.post("/api/c/:name/beat", async (c) => {
+    const { isTyping } = await bodyOf<{ isTyping: boolean }>(c);
+    const { online } = await channels.ask({ type: "beat", ...who(c), isTyping });
+    return c.json({ online });
+  });
   app.post("/api/c/:name/decide", async (c) => {
-    const { id, turn, approve } = await bodyOf(c);
+    const { id, turn, approve } = await bodyOf<{ id: number; turn: number; approve: boolean }>(c);
     const { user, channel } = who(c);
     if (!await isMember(c)) throw new HTTPException(403);
     await assistants.ask({ type: "decide", key: `${channel}#${id}`, user, turn, approve }, once(c));
     return c.json({});
   });
   for (const type of ["leave", "post", "edit", "react", "remove", "read", "keep"] as const) {
-    app.post(
-      `/api/c/:name/${type}`,
-      async (c) => outcome(c, await channels.ask({ ...await bodyOf(c), type, ...who(c) }, once(c))),
-    );
+    app.post(`/api/c/:name/${type}`, async (c) => {
+      const fields = await bodyOf<Change>(c);
+      return outcome(c, await channels.ask({ ...fields, type, ...who(c) }, once(c)));
+    });
   }
 
   const messagesOf = (c: Call) => ({ rows: "messages", key: c.get("channel") }) as const;
