@@ -22,7 +22,7 @@ export interface ArrayRowsOptions {
   readonly stored: EntityRows;
   readonly table: OwnedTable;
   readonly state: unknown;
-  /** Those that the state has. */
+  /** The arrays that the state still has. */
   readonly arrays: readonly MigratedArray[];
   /** Updates the entity's state. */
   readonly update: (fields: object) => void;

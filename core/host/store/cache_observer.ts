@@ -17,6 +17,6 @@ export interface CacheObserver {
   damaged?(error: unknown): void;
   /** The index of unflushed changes. The cache notifies it of each change and each row write. */
   recentIndex?: RecentIndex;
-  /** The same for each collection of rows, by its name. */
+  /** The recent index of each collection of rows, by its name. */
   collections?: Map<string, { recentIndex?: RecentIndex }>;
 }

@@ -15,7 +15,7 @@ export interface ChatProduct extends MeasuredServer {
   ): Promise<number>;
   /** The page of messages below an id, the newest first. */
   history(channel: string, before: number): Promise<readonly NumberedMessage[]>;
-  /** The same page by the product's own lists, if `history` runs the application's code. */
+  /** A page of history by the product's own lists, if `history` runs the application's code. */
   list?: ChatProduct["history"];
   /** The number of a channel's messages, and the sum of its members' counters. */
   totals(channel: string): Promise<{ readonly messages: number; readonly unread: number }>;
