@@ -1,7 +1,7 @@
 // What the host, the box and the simulator may know of an executor's state. The scheduler asks for a
 // view with each message, so a view computes only what is read.
 
-import type { InnerView } from "../../../core/contract/definition.ts";
+import type { FlushPressure, InnerView } from "../../../core/contract/definition.ts";
 import type { Host } from "../../../core/host/host.ts";
 import type { Executor, UncommittedStep } from "./executor_state.ts";
 
@@ -35,6 +35,11 @@ export class ExecutorView implements InnerView<Host> {
 
   get isBlocked(): boolean {
     return this.#state.waiting !== undefined;
+  }
+
+  get pressure(): FlushPressure | undefined {
+    const { phase } = this.#state;
+    return "overlay" in phase ? phase.overlay?.pressure : undefined;
   }
 
   uncommittedSteps(): UncommittedStep[] {

@@ -6,13 +6,14 @@
 
 import type { MailInput } from "../../messages/envelope.ts";
 import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
-import type { Hosted, QueuedInput } from "./dispatcher.ts";
+import type { Dispatcher, Hosted, QueuedInput } from "./dispatcher.ts";
 import type { EffectRecorder } from "../handlers/effects.ts";
 import { InputQueue } from "./input_queue.ts";
-import { awaitsStore, isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
+import { awaitsStore, isBlocked, isCaller, pressureOn, unwrap, wrapReply } from "./priority.ts";
 import { Queue } from "../queue.ts";
 import type { Timer } from "../timers.ts";
 import type { HostOptions } from "../options.ts";
+import { roughLength } from "../../data/lengths.ts";
 
 type Kind = "timers" | "callers" | "others";
 
@@ -37,6 +38,10 @@ export class AgentBacklog {
         // that proxy counts too.
         return links !== undefined && (links.isCongested(unwrap(priority, envelope).from) ||
           (priority === "executor" && links.isCongested(envelope.from)));
+      },
+      hasSpentShare(caller) {
+        const pressure = pressureOn(priority, agent.context.instance);
+        return pressure !== undefined && agent.shares.isSpent(caller, pressure);
       },
       overloaded() {
         if (overload.set(effects.now)) effects.note(self, overloadedEvent);
@@ -104,6 +109,17 @@ export class AgentBacklog {
     if (this.#kind === "timers") return this.timers.shift();
     if (this.#kind === "others") return this.others.shift(awaitsStore(this.agent.context.instance));
     return this.#hasCallers ? this.callers.shift(now, true) : undefined;
+  }
+
+  /** Delivers an input of the current turn, and charges its caller for what it writes under pressure. */
+  deliver(input: QueuedInput, dispatcher: Dispatcher): void {
+    const { priority, shares, context: { instance } } = this.agent;
+    const before = this.#kind === "callers" ? pressureOn(priority, instance) : undefined;
+    dispatcher.take(input);
+    if (before === undefined || input.kind !== "mail") return;
+    const records = (pressureOn(priority, instance)?.position ?? 0) - before.position;
+    const { from, message } = unwrap(priority, input.envelope);
+    if (records > 0) shares.charge(from, before, records, roughLength(message));
   }
 
   /** Removes all inputs, so that they can be queued for the instance that replaces the agent. */

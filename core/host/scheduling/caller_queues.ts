@@ -101,6 +101,8 @@ export interface CallerEvents<T> {
   overloaded(): void;
   /** Whether the connection back to an item's caller has a backlog to write; default: never. */
   isCongested?(item: T): boolean;
+  /** Whether a caller has written all that it may until the store catches up; default: never. */
+  hasSpentShare?(caller: AgentId): boolean;
 }
 
 export class CallerQueues<T> {
@@ -130,8 +132,9 @@ export class CallerQueues<T> {
 
   // Backpressure: a queue waits while the connection to its caller is congested. Messages without a
   // deadline are exempt, since they could wait forever for a caller that does not read.
-  #isBlocked({ entries: { first } }: CallerQueue<T>): boolean {
-    return first?.number !== undefined && this.#events.isCongested?.(first.item) === true;
+  #isBlocked({ caller, entries: { first } }: CallerQueue<T>): boolean {
+    return (first?.number !== undefined && this.#events.isCongested?.(first.item) === true) ||
+      this.#events.hasSpentShare?.(caller) === true;
   }
 
   /**
@@ -175,7 +178,7 @@ export class CallerQueues<T> {
 
   /**
    * Removes and returns the next item that has not expired. `skipsBlocked` skips the callers whose
-   * connections are congested.
+   * connections are congested, or whose shares are spent.
    */
   shift(now: number, skipsBlocked = false): T | undefined {
     const short = this.#shortTurns > 0

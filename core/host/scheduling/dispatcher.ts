@@ -33,6 +33,7 @@ import { sendEvent } from "../subscriber_table.ts";
 import type { Handler } from "../step.ts";
 import type { Json } from "../../data/data.ts";
 import { changedType } from "../../messages/changes.ts";
+import { StoreShares } from "./store_shares.ts";
 
 const noEvents: readonly never[] = [];
 
@@ -46,6 +47,7 @@ export interface Hosted {
   readonly context: RecordingContext;
   readonly priority: Priority;
   readonly overload: OverloadMark;
+  readonly shares: StoreShares;
   readonly isRelay: boolean;
 }
 
@@ -100,6 +102,7 @@ export class Dispatcher {
       context,
       priority,
       overload: new OverloadMark(),
+      shares: new StoreShares(),
       isRelay: instance.definition.system?.isRelay === true,
     });
     this.#last = undefined;

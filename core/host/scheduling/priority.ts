@@ -3,7 +3,7 @@
 // executor has both kinds of work: the protocol's, and its agent's handlers.
 
 import type { AnyMessage } from "../../contract/agent.ts";
-import type { AgentDefinition } from "../../contract/definition.ts";
+import type { AgentDefinition, FlushPressure } from "../../contract/definition.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
@@ -51,6 +51,13 @@ export function isBlocked(priority: Priority, instance: AgentInstance): boolean 
   if (priority !== "executor") return awaitsStore(instance);
   const { status, definition: { system }, state } = instance;
   return status === "running" && system?.hosts?.(state).isBlocked === true;
+}
+
+/** The pressure on an agent's store, or on that of an executor's agent. */
+export function pressureOn(priority: Priority, instance: AgentInstance): FlushPressure | undefined {
+  const { status, data, definition: { system }, state } = instance;
+  if (status !== "running") return undefined;
+  return priority === "executor" ? system?.hosts?.(state).pressure : data?.pressure;
 }
 
 /**

@@ -4,7 +4,7 @@
 // step gives one backlog a turn, until all are empty.
 //
 // Messages for an agent whose store is behind with flushing wait in its backlog too, with or
-// without a budget.
+// without a budget. Before it comes to that, the callers who write the most wait (store_shares.ts).
 //
 // A step also ends when an executor has acted on a preview (previews.ts), so that the driver sends
 // the resulting messages before the next step runs the batch.
@@ -14,7 +14,13 @@ import type { Batch, Input, MailInput } from "../../messages/envelope.ts";
 import { AgentBacklog } from "./backlog.ts";
 import type { Budget } from "../budget.ts";
 import type { Dispatcher, Hosted, Item } from "./dispatcher.ts";
-import { awaitsStore, inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
+import {
+  awaitsStore,
+  inputTakesTurns,
+  isBlocked,
+  pressureOn,
+  timerTakesTurns,
+} from "./priority.ts";
 import { Previews } from "./previews.ts";
 import type { Timer } from "../timers.ts";
 import { assert } from "../../error.ts";
@@ -249,9 +255,10 @@ export class Scheduler {
       }
       return true;
     }
-    if (this.#backlogs.size === 0 && !isBlocked(priority, instance) && budget.hasTime()) {
-      return false;
-    }
+    if (
+      this.#backlogs.size === 0 && !isBlocked(priority, instance) &&
+      pressureOn(priority, instance) === undefined && budget.hasTime()
+    ) return false;
     const { effects } = this.#parts;
     const capacity = bypassesQueueLimit(item) ? Infinity : this.#queueMax;
     if (!this.#backlogOf(agent).add(item, effects.options, effects.now, capacity)) {
@@ -271,9 +278,10 @@ export class Scheduler {
    */
   #continueTurn(budget: Budget | undefined): boolean {
     if (this.#backlogs.size === 0 || budget?.hasTime() === false) return false;
-    const work = (this.#turn ??= this.#beginTurn(budget))?.next(this.#parts.effects.now);
-    if (work === undefined) return false;
-    if ("kind" in work) this.#dispatcher.take(work);
+    const turn = this.#turn ??= this.#beginTurn(budget);
+    const work = turn?.next(this.#parts.effects.now);
+    if (turn === undefined || work === undefined) return false;
+    if ("kind" in work) turn.deliver(work, this.#dispatcher);
     else this.#fire(work);
     return true;
   }

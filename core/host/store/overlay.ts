@@ -14,6 +14,7 @@ import { Rows } from "../rows/rows.ts";
 import type { StoredLedger } from "../rows/stored_ledger.ts";
 import { isOwnedRecord, type OwnedChange } from "../../contract/owned_keys.ts";
 import { rowKeyOf } from "../../store.ts";
+import type { FlushPressure } from "../../contract/definition.ts";
 
 /** The data of an agent with `keyedBy`, on one box or on several. */
 export type AgentData = KeyedData | Overlay;
@@ -84,6 +85,11 @@ export class Overlay {
   /** See {@linkcode KeyedData.hasOwned}. */
   get hasOwned(): boolean {
     return this.#hasOwned || this.base.hasOwned;
+  }
+
+  get pressure(): FlushPressure | undefined {
+    const { pressure } = this.base;
+    return pressure && { ...pressure, position: this.#position };
   }
 
   get isBehind(): boolean {
