@@ -130,7 +130,7 @@ class FeedWatch {
       started() {},
       deliver: (event) => this.#receive(reader, event as AnyMessage & RowEvent),
       failed: (why) => this.#fail(reader, `is refused: ${why}`),
-    });
+    }).end;
   }
 
   #reconnect(reader: FeedReader): void {

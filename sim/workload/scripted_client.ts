@@ -6,7 +6,7 @@ import type { CollectionOf, RowOf } from "../../core/contract/rows.ts";
 import { simulationLimits } from "../../core/config/simulation.ts";
 import { show } from "../../core/text/wording.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
-import { isAgentDefinition } from "../../core/definitions/define.ts";
+import { isAgentDefinition } from "../../core/definitions/validate_definition.ts";
 import type {
   AgentAnswer,
   AgentEvent,

@@ -4,11 +4,16 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { StepError } from "../world/ambient.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { topicIn, wantedIn } from "../../core/messages/subscribing.ts";
-import type { SimulatedSubscriptions, SubscriptionListener } from "../world/subscriptions.ts";
+import type {
+  OpenSubscription,
+  SubscriptionListener,
+  SubscriptionTable,
+} from "../../core/messages/subscription_table.ts";
+import { copyJson } from "../../core/data/data.ts";
 
 export class ScriptedInbox {
   readonly #agent: string;
-  readonly #subscribe: (to: SimulatedSubscriptions, listener: SubscriptionListener) => () => void;
+  readonly #subscribe: (to: SubscriptionTable, listener: SubscriptionListener) => OpenSubscription;
   readonly #events: AnyMessage[] = [];
   #unsubscribe = (): void => {};
   #error: Error | undefined;
@@ -19,7 +24,9 @@ export class ScriptedInbox {
     const wanted = wantedIn(options);
     const topic = wanted === undefined ? topicIn(options) : null;
     this.#subscribe = (to, listener) =>
-      wanted === undefined ? to.listen(topic, listener) : to.follow(wanted, listener);
+      wanted === undefined
+        ? to.listen(topic, { ...listener, deliver: (event) => listener.deliver(copyJson(event)) })
+        : to.follow(wanted, listener);
   }
 
   /** Whether {@linkcode take} must wait. */
@@ -28,7 +35,7 @@ export class ScriptedInbox {
   }
 
   /** @param then Called once, when the subscription has started or failed. */
-  open(subscriptions: SimulatedSubscriptions, then: () => void): void {
+  open(subscriptions: SubscriptionTable, then: () => void): void {
     let isStarting = true;
     const started = () => {
       if (isStarting) then();
@@ -41,7 +48,7 @@ export class ScriptedInbox {
         this.#error = new OperationError(true, `Cannot subscribe to ${this.#agent}: ${why}`, code);
         started();
       },
-    });
+    }).end;
   }
 
   requireSound(): void {

@@ -7,7 +7,7 @@ import type { Json } from "../../core/data/data.ts";
 import type { Envelope, Note } from "../../core/messages/envelope.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import type { EntityView, WorkAction } from "../../core/messages/inspection.ts";
+import { type EntityView, resultType, type WorkAction } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type {
   CountByOptions,
@@ -21,7 +21,8 @@ import { proxyOn } from "../../core/grid/parts.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
 import { AgentInspector, operatorName } from "./inspections.ts";
 import type { RunUntilOptions } from "./options.ts";
-import { SimulatedSubscriptions } from "./subscriptions.ts";
+import { SubscriptionTable } from "../../core/messages/subscription_table.ts";
+import { tickMs } from "../../core/messages/subscriber.ts";
 import { eventType, subscribedType } from "../../core/messages/events.ts";
 
 /** How long the operator waits for an answer before it asks again, through the next box. */
@@ -67,7 +68,7 @@ export class Operator {
   readonly #world: OperatedWorld;
   readonly #visit: (box: BoxId, envelope: Envelope) => void;
   readonly #open = new Map<unknown, (answer: AnyMessage) => void>();
-  readonly #subscriptions = new Map<string, SimulatedSubscriptions>();
+  readonly #subscriptions = new Map<string, SubscriptionTable>();
   #number = 0;
   #turn = 0;
 
@@ -138,15 +139,29 @@ export class Operator {
   }
 
   /** @internal */
-  subscriptionsTo(agent: string): SimulatedSubscriptions {
+  subscriptionsTo(agent: string): SubscriptionTable {
+    return this.#subscriptions.getOrInsertComputed(agent, () => this.#openTable(agent));
+  }
+
+  #openTable(agent: string): SubscriptionTable {
     const world = this.#world;
-    return this.#subscriptions.getOrInsertComputed(agent, () =>
-      new SimulatedSubscriptions({
-        agent,
-        send: (message, turn) => this.#send(agent, message, turn),
-        ask: (question, then) => void this.ask(agent, question, then),
-        after: (ms, act) => world.at(world.now + ms, act),
-      }));
+    let turn = 0;
+    const table = new SubscriptionTable({
+      agent,
+      send: (request, attempt) => this.#send(agent, request, attempt > 0 ? ++turn : turn),
+      ask: (query, then) =>
+        void this.ask(
+          agent,
+          query,
+          (answer) => then(answer.type === resultType ? { result: answer } : { failure: answer }),
+        ),
+    });
+    const tick = (): void => {
+      table.tick();
+      world.at(world.now + tickMs, tick);
+    };
+    world.at(world.now + tickMs, tick);
+    return table;
   }
 
   /**
