@@ -94,6 +94,11 @@ export class RestoreOrigin {
       textIfThere(join(folder, releasedFileName)) === this.#hold.id;
   }
 
+  /** The name of the restore; undefined if the data come from none. */
+  get name(): string | undefined {
+    return this.#name || undefined;
+  }
+
   /** The restore's hold on activities; undefined if the data come from no restore with a hold. */
   get hold(): RestoreHold | undefined {
     return this.#hold;

@@ -29,7 +29,7 @@ export type ChangePosition = string;
 export const lostPosition: ChangePosition = "-";
 
 /** The position of a collection that has never had a row. An entity's other shards give it too. */
-export const blankPosition: ChangePosition = "0.0.0-0";
+const blankPosition = /^(r\w+\.)?0\.0\.0-0$/;
 
 export type ChangesQuery = {
   readonly key: string;
@@ -95,5 +95,5 @@ export function mergePositions(
   b: typeof a,
 ): typeof a {
   const others = new Map(b);
-  return a?.map(([key, own]) => [key, own === blankPosition ? others.get(key) ?? own : own]) ?? b;
+  return a?.map(([key, own]) => [key, blankPosition.test(own) ? others.get(key) ?? own : own]) ?? b;
 }

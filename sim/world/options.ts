@@ -75,7 +75,7 @@ export interface WorldOptions {
    */
   readonly allowFaults?: boolean;
   /**
-   * See `HostOptions.restoreOf`.
+   * See `HostOptions.restoreOf` and `restoreName`.
    *
    * @internal
    */

@@ -31,6 +31,7 @@ export interface SandboxesOptions extends SandboxDuties {
   readonly loss: number;
   readonly gridId: () => string | undefined;
   readonly restoreOf: (agent: AgentId) => string | undefined;
+  readonly restoreName: () => string | undefined;
   readonly takesTyped: (box: BoxId) => boolean;
 }
 
@@ -183,6 +184,7 @@ export class Sandboxes implements Elsewhere {
         loss,
         gridId: this.#options.gridId(),
         restore: restoreOf(agent),
+        restoreName: this.#options.restoreName(),
         seed: own,
         untyped: grid.boxes.filter((peer) => peer !== box && !takesTyped(peer)),
         unlisted: Array.from(this.#options.grid.agents.keys(), (id) => nameOfProxy(box, id) ?? id)

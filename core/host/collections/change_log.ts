@@ -2,8 +2,11 @@
 // gets each row as it is now, so deleted text survives nowhere. It is a hidden collection of the same entity, whose rows are
 // chunks of changes. So it is committed, copied, moved and deleted with the rows.
 //
-// A restore makes the log shorter, and later changes then take the same places. So each chunk has a mark, and each start of
-// the agent begins a new chunk. A log that has a position's chunk with its mark has the same changes up to there.
+// A restore makes the log shorter, and later changes then take the same places. It may also take back rows that a reader has
+// seen in a later page, and no position tells of those. So a position names its restore, and is valid in no other.
+//
+// Nothing names a data folder that was copied back by hand. So each chunk also has a mark, and each start of the agent begins a
+// new chunk. A log that has a position's chunk with its mark has the same changes up to there.
 
 import { logNameOf } from "../../contract/owned_keys.ts";
 import { readJson } from "../../data/json.ts";
@@ -12,6 +15,7 @@ import type { ChangePosition } from "../../messages/changes.ts";
 import type { Interval } from "../../store_index.ts";
 import type { HandlerRows } from "./array_rows.ts";
 import type { LogSizes } from "../store/rules.ts";
+import { digestOf } from "../../data/digest.ts";
 
 /** The position of a row that was written or deleted, or a deleted range of positions. */
 export type LoggedChange = string | Interval;
@@ -39,9 +43,13 @@ export class ChangeLog {
   readonly #rows: HandlerRows;
   readonly #collection: string;
   readonly #name: string;
+  /** What each position begins with. */
+  readonly #restore: string;
   readonly #chunks = new Map<number, Chunk | undefined>();
 
-  constructor(rows: HandlerRows, collection: string) {
+  /** @param restoreName As in `HostOptions`. Only positions need it. */
+  constructor(rows: HandlerRows, collection: string, restoreName?: string) {
+    this.#restore = restoreName === undefined ? "" : `r${digestOf(restoreName).toString(36)}.`;
     this.#rows = rows;
     this.#collection = collection;
     this.#name = logNameOf(collection);
@@ -66,13 +74,13 @@ export class ChangeLog {
   positionAt(place: LogPlace): ChangePosition {
     const { end } = this;
     const isEnd = place.chunk === end.chunk && place.count === end.count;
-    return isEnd ? formatPlace(end) : `${formatPlace(end)}.${place.chunk}.${place.count}`;
+    return `${this.#restore}${formatPlace(end)}${isEnd ? "" : `.${place.chunk}.${place.count}`}`;
   }
 
   /** Where a reader goes on; undefined if the log has lost some of its changes, or has other ones. */
   placeOf(position: ChangePosition): Omit<LogPlace, "mark"> | undefined {
-    const { place, end } = parsePosition(position) ?? {};
-    if (place === undefined || end === undefined) return undefined;
+    const { place, end, restore } = parsePosition(position) ?? {};
+    if (place === undefined || end === undefined || restore !== this.#restore) return undefined;
     const isKept = place.chunk === end.chunk || this.#chunkAt(place.chunk || 1) !== undefined;
     return isKept && this.#has(end) ? place : undefined;
   }
@@ -133,14 +141,21 @@ export class ChangeLog {
   }
 }
 
-/** The place of a reader, and the end that the log had then; undefined for any other text. */
-export function parsePosition(
-  position: ChangePosition,
-): { readonly place: Omit<LogPlace, "mark">; readonly end: LogPlace } | undefined {
-  const [, chunk, count, mark, ownChunk = chunk, ownCount = count] =
-    /^(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
+interface ParsedPosition {
+  readonly restore: string;
+  /** The place of the reader. */
+  readonly place: Omit<LogPlace, "mark">;
+  /** The end that the log had then. */
+  readonly end: LogPlace;
+}
+
+/** Undefined for a text that is no position. */
+export function parsePosition(position: ChangePosition): ParsedPosition | undefined {
+  const [, restore = "", chunk, count, mark, ownChunk = chunk, ownCount = count] =
+    /^(r\w+\.)?(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
   if (mark === undefined) return undefined;
   return {
+    restore,
     place: { chunk: Number(ownChunk), count: Number(ownCount) },
     end: { chunk: Number(chunk), count: Number(count), mark },
   };

@@ -34,6 +34,7 @@ type InheritedOptions = AllNamed<
     | "timesAttempts"
     | "gridId"
     | "restoreOf"
+    | "restoreName"
     | "lossOf"
   >
 >;
@@ -183,6 +184,7 @@ export class SystemAccess {
       timesAttempts,
       gridId: effects.options.gridId,
       restoreOf: () => effects.options.restoreOf?.(self),
+      restoreName: effects.options.restoreName,
       lossOf: () => effects.options.lossOf?.(self),
     };
   }

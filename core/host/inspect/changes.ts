@@ -42,12 +42,13 @@ export function changesOf(step: Step, query: ChangesQuery): ChangesResult {
 
 /** The position of each entity of a list, for a subscription that goes on from its page; undefined if none can. */
 export function positionsOf(
+  { restoreName }: Step,
   collection: ListedCollection,
 ): (readonly [key: string, ChangePosition])[] | undefined {
   const { name, owners = [], hasFeed } = collection;
   if (!hasFeed || owners.length === 0 || owners.length > changeLimits.keys) return undefined;
   return owners.map((key) => {
-    const log = unlessThrown(() => new ChangeLog(collection.rowsOf(key), name));
+    const log = unlessThrown(() => new ChangeLog(collection.rowsOf(key), name, restoreName));
     return [key, log?.positionAt(log.end) ?? lostPosition];
   });
 }
@@ -58,7 +59,7 @@ function rowChangesAfter(step: Step, name: string, { key, position }: ChangesQue
     const why = `the collection ${name} has no feed. Give it the option feed: true`;
     throw new InspectionRefusal(invalidAt("rows", why));
   }
-  const log = new ChangeLog(collection.rowsOf(key), name);
+  const log = new ChangeLog(collection.rowsOf(key), name, step.restoreName);
   const end = log.positionAt(log.end);
   if (position === undefined) return { changes: [], position: end };
   const start = log.placeOf(position);

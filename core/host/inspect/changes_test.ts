@@ -135,6 +135,24 @@ Deno.test("a position that is too old, or from before a time without the feed, i
   assertEquals(typesAfter({ position: "nonsense" }), "ovid.missed");
 });
 
+Deno.test("a restore ends each cursor, since its reader may have seen a later page", () => {
+  const agent = new Accounts(notesOf());
+  const typesAfter = ({ position }) =>
+    changesAfter(agent, position).changes.map(([, { type }]) => type).join();
+  const readers = [load(agent)];
+  act(agent, ["add", "x"]);
+  for (const name of ["monday", "friday"]) {
+    readers.push(load(agent));
+    agent.options = { restoreName: () => name };
+    agent.restart();
+    assertEquals(new Set(readers.map(typesAfter)), new Set(["ovid.missed"]));
+    const fresh = load(agent);
+    act(agent, ["add", "y"]);
+    agent.restart();
+    assertEquals(typesAfter(fresh), "row");
+  }
+});
+
 Deno.test("large rows come a few at a time", () => {
   const agent = new Accounts(notesOf());
   let { position } = load(agent);

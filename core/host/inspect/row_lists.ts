@@ -40,7 +40,7 @@ export function listRows(step: Step, list: RowListing): ListPart {
   const { found: page, isOutOfBudget } = ranges === undefined
     ? findInIndex(step, list, itemOf, shorten)
     : mergeFound(earlier, ranges.items(from, limit), { limit, complete: itemOf, shorten });
-  const own = question.wantsCursor ? positionsOf(list.collection) : undefined;
+  const own = question.wantsCursor ? positionsOf(step, list.collection) : undefined;
   const positions = mergePositions(earlier?.positions, own);
   const found = positions === undefined ? page : { ...page, positions };
   const hasFailed = found.unplaced !== undefined || (found.problems?.length ?? 0) > 0 ||

@@ -256,6 +256,7 @@ export class SimulatedBox {
       },
       gridId: () => `simulated ${seed}`,
       restoreOf: this.#options.restoreOf,
+      restoreName: this.#options.restoreOf,
       isDelayed: this.#options.localMail.isDelayed,
       isClient: (agent) => agent === operatorName || staging?.isClient(agent) === true,
       ...this.#hooks(),
