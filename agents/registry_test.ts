@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { isAgentDefinition } from "../core/definitions/define.ts";
+import { isAgentDefinition } from "../core/definitions/validate_definition.ts";
 import { toJsonSchema } from "../core/schema/schema.ts";
 import { builtIns } from "./registry.ts";
 

@@ -3,7 +3,8 @@
 import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { isAgentDefinition } from "../../core/definitions/validate_definition.ts";
 import { type Changes, makePlan, requireScript } from "../../sim/search/plan.ts";
 import { type Scenario, validateScenario } from "../../sim/search/scenario.ts";
 import { parseScript, scriptActs } from "../../sim/faults/script.ts";

@@ -2,7 +2,7 @@
 // schema refuses whatever arrives.
 
 import { fieldsOf } from "../data/record.ts";
-import { isSchema } from "../definitions/define.ts";
+import { isSchema } from "../definitions/validate_definition.ts";
 import { declaredSchemaOf } from "../schema/schema.ts";
 import { printable } from "../text/escape.ts";
 import { quote } from "../text/wording.ts";

@@ -1,11 +1,7 @@
 import { assert, assertEquals, assertFalse, assertThrows } from "@std/assert";
 import { z } from "zod";
-import {
-  type AgentDefinition,
-  defineAgent,
-  isAgentDefinition,
-  validateDefinition,
-} from "./define.ts";
+import { type AgentDefinition, defineAgent } from "./define.ts";
+import { isAgentDefinition, validateDefinition } from "./validate_definition.ts";
 import { agentId } from "../id.ts";
 import { validate } from "../schema/schema.ts";
 import { text } from "../contract/text.ts";

@@ -2,7 +2,8 @@
 // into the text of a file, so that both are checked alike.
 
 import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
-import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { validateDefinition } from "../../core/definitions/validate_definition.ts";
 import type { Model } from "../checker/model.ts";
 import type { Invariant } from "../checks/invariant.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";

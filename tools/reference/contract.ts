@@ -10,8 +10,8 @@ import { table } from "./markdown.ts";
 export function contractBlocks(): Record<string, string> {
   return {
     definition: membersOf("core/contract/agent.ts", "Agent"),
-    context: membersOf("core/contract/agent.ts", "Context"),
-    ask: membersOf("core/contract/agent.ts", "AskOptions"),
+    context: membersOf("core/contract/context.ts", "Context"),
+    ask: membersOf("core/contract/context.ts", "AskOptions"),
     devices: membersOf("core/contract/devices.ts", "DeviceOutputs"),
   };
 }
