@@ -12,6 +12,7 @@ import type { Benchmark } from "./harness/benchmark.ts";
 import { helpOf, helpOfAll, parseFlags } from "./harness/flags.ts";
 import { runRounds } from "./harness/rounds.ts";
 import { benchmark as lists } from "./lists.ts";
+import { benchmark as live } from "./live.ts";
 import { benchmark as orders } from "./orders.ts";
 import { benchmark as outages } from "./outages.ts";
 import { benchmark as tools } from "./tools.ts";
@@ -25,6 +26,7 @@ const benchmarks = new Map<string, Benchmark>(
     lists,
     entities,
     chat,
+    live,
     admin,
     workflows,
     work,

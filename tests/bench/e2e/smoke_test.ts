@@ -9,6 +9,7 @@ import { benchmark as entities } from "../entities.ts";
 import { benchmark as gateway } from "../gateway.ts";
 import { installSteps } from "../harness/needs.ts";
 import { benchmark as lists } from "../lists.ts";
+import { benchmark as live } from "../live.ts";
 import { benchmark as outages } from "../outages.ts";
 import { benchmark as tools } from "../tools.ts";
 import { benchmark as work } from "../work.ts";
@@ -55,6 +56,11 @@ Deno.test("bench orders measures each kind of row, and says how to get a peer", 
 Deno.test("bench lists measures all its rows", { ignore }, async () => {
   const rows = lists.rows.map(({ name }) => name);
   assertMeasured(await bench("lists", "--ovid=new"), rows, ["ovid1"]);
+});
+
+Deno.test("bench live measures all its rows", { ignore }, async () => {
+  const rows = live.rows.map(({ name }) => name);
+  assertMeasured(await bench("live", "--ovid=new"), rows, ["ovid-http", "ovid-client"]);
 });
 
 Deno.test("bench admin measures all its rows", { ignore }, async () => {

@@ -40,7 +40,12 @@ function connect(site: TurnSite, address: string): Pool {
   return pool.on("error", () => {});
 }
 
-export async function startPostgres(site: TurnSite, copies: number): Promise<Postgres> {
+/** @param settings Further flags of each server. */
+export async function startPostgres(
+  site: TurnSite,
+  copies: number,
+  settings: readonly string[] = [],
+): Promise<Postgres> {
   const { folder, servers } = site;
   const addresses = site.takeAddresses(copies);
   const [primary = "", ...standbys] = addresses;
@@ -52,7 +57,7 @@ export async function startPostgres(site: TurnSite, copies: number): Promise<Pos
   };
   const startServer = (address: string): void => {
     const port = `${portOf(address)}`;
-    const args = ["-D", port, "-h", "127.0.0.1", "-p", port, "-k", ""];
+    const args = ["-D", port, "-h", "127.0.0.1", "-p", port, "-k", "", ...settings];
     if (copies > 1) args.push(`--synchronous_standby_names=ANY ${Math.floor(copies / 2)} (*)`);
     servers.start(address, "postgres", args, { crashSignal: "SIGQUIT", ...user });
   };
