@@ -22,8 +22,8 @@ Do not guess Ovid's API, and never install \`ovid\` from the npm registry, where
 The manual is in ${manual}; \`README.md\` there lists its pages. Begin with \`services/entities.md\`.
 
 - An agent (\`agent.ts\`) has one durable state for each value of its \`keyedBy\` field, which every request and query needs.
-- Give each message a schema in \`protocol\`. Name its answer in \`requests\`, or in \`queries\` if it changes nothing.
-- A handler returns its answer's fields, also to refuse: a throw is a bug. A request declared with \`null\` returns nothing.
+- Declare each call as \`{ input, output }\` in \`requests\`, or in \`queries\` if it changes nothing.
+- A handler returns its answer's fields, also to refuse: a throw is a bug. A request without \`output\` returns nothing.
 - Handlers are synchronous: no \`await\`, network, files, timers, or module variables that change.
   Use \`ctx.wallNow\`, \`ctx.random()\` and \`ctx.setAlarm\` for the time, for chance and for acting later.
 - Change \`durable\` only with \`ctx.update({ ... })\`; each field is optional or has a constant default. Put what grows into \`rows\` (\`services/rows.md\`).

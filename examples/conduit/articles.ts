@@ -22,29 +22,27 @@ const state = z.object({ post: post.optional(), favoritesCount: z.int().default(
 export default defineAgent({
   type: "article",
   keyedBy: "article",
-  protocol: {
-    publish: key.extend({ draft }),
-    edit: key.extend({ changes: draft.omit({ author: true }).partial() }),
-    remove: key,
-    addFavorites: key.extend({ by: z.int() }),
-    addComment: key.extend({ comment }),
-    added: z.object({ comment: dated.extend({ id: z.int() }).optional() }),
-    removeComment: key.extend({ comment: z.int(), user: z.string() }),
-    removed: z.object({ refusal: z.enum(["not found", "forbidden"]).optional() }),
-    get: key,
-    state,
-    getPreview: key,
-    preview: state.extend({ post: post.omit({ body: true }).optional() }),
-  },
   requests: {
-    publish: null,
-    edit: null,
-    remove: null,
-    addFavorites: null,
-    addComment: "added",
-    removeComment: "removed",
+    publish: { input: key.extend({ draft }) },
+    edit: { input: key.extend({ changes: draft.omit({ author: true }).partial() }) },
+    remove: { input: key },
+    addFavorites: { input: key.extend({ by: z.int() }) },
+    addComment: {
+      input: key.extend({ comment }),
+      output: z.object({ comment: dated.extend({ id: z.int() }).optional() }),
+    },
+    removeComment: {
+      input: key.extend({ comment: z.int(), user: z.string() }),
+      output: z.object({ refusal: z.enum(["not found", "forbidden"]).optional() }),
+    },
   },
-  queries: { get: "state", getPreview: "preview" },
+  queries: {
+    get: { input: key, output: state },
+    getPreview: {
+      input: key,
+      output: state.extend({ post: post.omit({ body: true }).optional() }),
+    },
+  },
   fromClients: [
     "publish",
     "edit",

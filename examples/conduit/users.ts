@@ -17,6 +17,7 @@ export const account = z.object({
 const profile = account.pick({ username: true, bio: true, image: true });
 const ids = z.array(z.string()).default([]);
 const key = z.object({ user: z.string() });
+const toggled = z.object({ isFull: z.boolean() });
 const state = z.object({
   account: account.extend({ id: z.string() }).optional(),
   following: ids,
@@ -31,19 +32,16 @@ function toggle(ids: readonly string[], id: string, isOn: boolean): string[] {
 export default defineAgent({
   type: "user",
   keyedBy: "user",
-  protocol: {
-    register: key.extend({ account }),
-    edit: key.extend({ changes: account.partial() }),
-    follow: key.extend({ author: z.string(), isOn: z.boolean() }),
-    favorite: key.extend({ article: z.string(), isOn: z.boolean() }),
-    toggled: z.object({ isFull: z.boolean() }),
-    get: key,
-    state,
-    getProfile: key,
-    profile: z.object({ profile: profile.optional() }),
+  requests: {
+    register: { input: key.extend({ account }) },
+    edit: { input: key.extend({ changes: account.partial() }) },
+    follow: { input: key.extend({ author: z.string(), isOn: z.boolean() }), output: toggled },
+    favorite: { input: key.extend({ article: z.string(), isOn: z.boolean() }), output: toggled },
   },
-  requests: { register: null, edit: null, follow: "toggled", favorite: "toggled" },
-  queries: { get: "state", getProfile: "profile" },
+  queries: {
+    get: { input: key, output: state },
+    getProfile: { input: key, output: z.object({ profile: profile.optional() }) },
+  },
   calls: { articles },
   durable: state,
   index: ({ account }) => ({ id: account?.id, username: account?.username, email: account?.email }),
@@ -75,6 +73,6 @@ export default defineAgent({
   },
   // The caller waits for the article, so that its next page shows the new count.
   onAnswer: {
-    "articles.addFavorites": (_, __, ctx) => ctx.answer({ type: "toggled", isFull: false }),
+    "articles.addFavorites": (_, __, ctx) => ctx.answer({ type: "favorite.done", isFull: false }),
   },
 });

@@ -6,11 +6,12 @@ import { z } from "zod";
 export default defineAgent({
   type: "members",
   doc: "Remembers who has joined.",
-  protocol: {
-    join: z.object({ name: z.string() }),
-    joined: z.object({ names: z.array(z.string()) }),
+  requests: {
+    join: {
+      input: z.object({ name: z.string() }),
+      output: z.object({ names: z.array(z.string()) }),
+    },
   },
-  requests: { join: "joined" },
   durable: z.object({ names: z.array(z.string()).default([]) }),
   on: {
     join({ durable }, { name }, ctx) {

@@ -3,17 +3,14 @@
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
+const total = z.object({ value: z.int() });
+
 export default defineAgent({
   type: "counter",
   doc: "Counts for each name.",
   keyedBy: "name",
-  protocol: {
-    add: z.object({ name: z.string(), amount: z.int() }),
-    get: z.object({ name: z.string() }),
-    total: z.object({ value: z.int() }),
-  },
-  requests: { add: "total" },
-  queries: { get: "total" },
+  requests: { add: { input: z.object({ name: z.string(), amount: z.int() }), output: total } },
+  queries: { get: { input: z.object({ name: z.string() }), output: total } },
   durable: z.object({ value: z.int().default(0) }),
   on: {
     add({ durable }, { amount }, ctx) {

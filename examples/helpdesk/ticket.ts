@@ -56,21 +56,19 @@ const suggestions = {
   requests: { start: "run" },
 } as const;
 
+// To another tenant, a ticket is unknown.
+const outcome = z.object({ refusal: refusal.optional() });
+
 export default defineAgent({
   type: "ticket",
   keyedBy: "ticket",
-  protocol: {
-    receive: keyed.extend(incoming.shape),
-    reply: keyed.extend(reply.shape),
-    change: keyed.extend(changes.shape),
-    forget: keyed.extend({ messageId: name }),
-    get: keyed,
-    // To another tenant, a ticket is unknown.
-    outcome: z.object({ refusal: refusal.optional() }),
-    view: z.object({ found: durable.optional() }),
+  requests: {
+    receive: { input: keyed.extend(incoming.shape), output: outcome },
+    reply: { input: keyed.extend(reply.shape), output: outcome },
+    change: { input: keyed.extend(changes.shape), output: outcome },
+    forget: { input: keyed.extend({ messageId: name }), output: outcome },
   },
-  requests: { receive: "outcome", reply: "outcome", change: "outcome", forget: "outcome" },
-  queries: { get: "view" },
+  queries: { get: { input: keyed, output: z.object({ found: durable.optional() }) } },
   fromClients: ["receive", "reply", "change", "get", "rows.mails"],
   calls: { suggestions },
   timers: ["escalate"],

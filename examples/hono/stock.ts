@@ -9,14 +9,13 @@ export default defineAgent({
   type: "stock",
   doc: "Counts the units of each product, and never hands out more than it has.",
   keyedBy: "product",
-  protocol: {
-    change: z.object({ product, by: z.int().min(-1000).max(1000) }),
-    changed: z.object({ isDone: z.boolean(), units: z.int() }),
-    count: z.object({ product }),
-    counted: z.object({ units: z.int() }),
+  requests: {
+    change: {
+      input: z.object({ product, by: z.int().min(-1000).max(1000) }),
+      output: z.object({ isDone: z.boolean(), units: z.int() }),
+    },
   },
-  requests: { change: "changed" },
-  queries: { count: "counted" },
+  queries: { count: { input: z.object({ product }), output: z.object({ units: z.int() }) } },
   durable: z.object({ units: z.int().default(0) }),
   on: {
     change({ durable }, { by }, ctx) {

@@ -3,14 +3,20 @@
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
+const outcome = z.object({ ok: z.boolean() });
+
 // An account calls another, and a definition cannot name itself. So it names this part.
 const part = {
-  protocol: {
-    transfer: z.object({ account: z.string(), to: z.string(), cents: z.int().positive() }),
-    credit: z.object({ account: z.string(), cents: z.int().positive() }),
-    done: z.object({ ok: z.boolean() }),
+  requests: {
+    transfer: {
+      input: z.object({ account: z.string(), to: z.string(), cents: z.int().positive() }),
+      output: outcome,
+    },
+    credit: {
+      input: z.object({ account: z.string(), cents: z.int().positive() }),
+      output: outcome,
+    },
   },
-  requests: { transfer: "done", credit: "done" },
 } as const;
 
 export default defineAgent({
@@ -31,5 +37,5 @@ export default defineAgent({
       return { ok: true };
     },
   },
-  onAnswer: { "accounts.credit": (_, [answer], ctx) => ctx.answer(answer) }, // answers the transfer
+  onAnswer: { "accounts.credit": (_, [{ ok }], ctx) => ctx.answer({ type: "transfer.done", ok }) },
 });

@@ -7,11 +7,12 @@ import names, { name } from "./name.ts";
 export default defineAgent({
   type: "member",
   keyedBy: "member",
-  protocol: {
-    rename: z.object({ member: z.string(), name }),
-    renamed: z.object({ outcome: z.enum(["done", "taken", "busy"]) }),
+  requests: {
+    rename: {
+      input: z.object({ member: z.string(), name }),
+      output: z.object({ outcome: z.enum(["done", "taken", "busy"]) }),
+    },
   },
-  requests: { rename: "renamed" },
   calls: { names },
   durable: z.object({ name: name.optional(), isRenaming: z.boolean().default(false) }),
   on: {
@@ -30,11 +31,11 @@ export default defineAgent({
         return;
       }
       ctx.update({ isRenaming: false });
-      ctx.answer({ type: "renamed", outcome: isOwner ? "done" : "taken" });
+      ctx.answer({ type: "rename.done", outcome: isOwner ? "done" : "taken" });
     },
     "names.release"(_state, _answers, ctx) {
       ctx.update({ isRenaming: false });
-      ctx.answer({ type: "renamed", outcome: "done" });
+      ctx.answer({ type: "rename.done", outcome: "done" });
     },
   },
 });

@@ -5,15 +5,15 @@ import { z } from "zod";
 
 export const name = z.string().regex(/^[a-z]{1,30}$/);
 
+const ownership = z.object({ name, isOwner: z.boolean() });
+
 export default defineAgent({
   type: "name",
   keyedBy: "name",
-  protocol: {
-    claim: z.object({ name, owner: z.string() }),
-    release: z.object({ name, owner: z.string() }),
-    owned: z.object({ name, isOwner: z.boolean() }),
+  requests: {
+    claim: { input: z.object({ name, owner: z.string() }), output: ownership },
+    release: { input: z.object({ name, owner: z.string() }), output: ownership },
   },
-  requests: { claim: "owned", release: "owned" },
   fromClients: [], // Only members claim and release names.
   durable: z.object({ owner: z.string().optional() }),
   on: {

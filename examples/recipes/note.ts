@@ -10,12 +10,11 @@ const text = z.string().max(10_000);
 export default defineAgent({
   type: "notes",
   keyedBy: "owner",
-  protocol: {
-    save: z.object({ owner, note, text }),
-    remove: z.object({ owner, note }),
-    erase: z.object({ owner }),
+  requests: {
+    save: { input: z.object({ owner, note, text }) },
+    remove: { input: z.object({ owner, note }) },
+    erase: { input: z.object({ owner }) },
   },
-  requests: { save: null, remove: null, erase: null },
   durable: z.object({}),
   rows: { notes: { schema: z.object({ text }), search: ({ text }) => text } },
   on: {

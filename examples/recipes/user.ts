@@ -14,21 +14,19 @@ const state = z.object({
   closedAt: z.number().optional(),
 });
 
+const outcome = z.object({ ok: z.boolean() });
+
 export default defineAgent({
   type: "user",
   keyedBy: "user",
-  protocol: {
-    register: z.object({ user, password }),
-    logIn: ofSession,
-    logOut: ofSession,
-    close: z.object({ user }),
-    erase: z.object({ user }),
-    get: z.object({ user }),
-    done: z.object({ ok: z.boolean() }),
-    state,
+  requests: {
+    register: { input: z.object({ user, password }), output: outcome },
+    logIn: { input: ofSession, output: outcome },
+    logOut: { input: ofSession, output: outcome },
+    close: { input: z.object({ user }), output: outcome },
+    erase: { input: z.object({ user }), output: outcome },
   },
-  requests: { register: "done", logIn: "done", logOut: "done", close: "done", erase: "done" },
-  queries: { get: "state" },
+  queries: { get: { input: z.object({ user }), output: state } },
   timers: ["expire"],
   durable: state,
   index: ({ closedAt }) => ({ closedAt }),

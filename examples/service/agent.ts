@@ -5,19 +5,16 @@ import { z } from "zod";
 
 const billingMs = 10_000;
 const customer = z.string().min(1).max(100);
+const usage = z.object({ total: z.int(), charged: z.int() });
 
 export default defineAgent({
   type: "meter",
   keyedBy: "customer", // Each customer has a state of its own, which this field of a message picks.
-  // The messages that it receives and sends.
-  protocol: {
-    add: z.object({ customer, amount: z.int().min(1).max(1000) }),
-    get: z.object({ customer }),
-    usage: z.object({ total: z.int(), charged: z.int() }),
-  },
   // A request takes effect once, however often it is repeated. A query changes nothing.
-  requests: { add: "usage" },
-  queries: { get: "usage" },
+  requests: {
+    add: { input: z.object({ customer, amount: z.int().min(1).max(1000) }), output: usage },
+  },
+  queries: { get: { input: z.object({ customer }), output: usage } },
   timers: ["bill"],
   // Calls to other systems, which are retried until they succeed.
   // Their code is in activities.ts, and for tests in stand_in.ts.

@@ -5,20 +5,19 @@ import { z } from "zod";
 
 export const goods = z.object({ item: z.string(), units: z.int().min(1) });
 
+const counts = z.object({ held: z.int(), sold: z.int() });
+
 export default defineAgent({
   type: "stock",
   version: 2, // Version 1 had `record` and `apply`.
   keyedBy: "item",
   attrs: z.object({ unitsOfEach: z.int() }),
-  protocol: {
-    hold: goods,
-    held: z.object({ ok: z.boolean() }),
-    settle: goods.extend({ isSold: z.boolean() }),
-    count: z.object({ item: z.string() }),
-    counts: z.object({ held: z.int(), sold: z.int() }),
+  // Each takes effect once, however often it arrives.
+  requests: {
+    hold: { input: goods, output: z.object({ ok: z.boolean() }) },
+    settle: { input: goods.extend({ isSold: z.boolean() }), output: counts },
   },
-  requests: { hold: "held", settle: "counts" }, // Each takes effect once, however often it arrives.
-  queries: { count: "counts" },
+  queries: { count: { input: z.object({ item: z.string() }), output: counts } },
   fromClients: ["count"],
   durable: z.object({ held: z.int().default(0), sold: z.int().default(0) }),
   on: {

@@ -7,18 +7,16 @@ export const lapseMs = 3_600_000;
 
 const keyed = z.object({ user: z.string().min(1) });
 const status = z.enum(["none", "pending", "confirmed"]);
+const account = z.object({ status });
 
 export default defineAgent({
   type: "account",
   keyedBy: "user",
-  protocol: {
-    signUp: keyed.extend({ email: z.email() }),
-    confirm: keyed.extend({ code: z.string() }),
-    get: keyed,
-    account: z.object({ status }),
+  requests: {
+    signUp: { input: keyed.extend({ email: z.email() }), output: account },
+    confirm: { input: keyed.extend({ code: z.string() }), output: account },
   },
-  requests: { signUp: "account", confirm: "account" },
-  queries: { get: "account" },
+  queries: { get: { input: keyed, output: account } },
   timers: ["lapse"],
   activities: {
     mail: {

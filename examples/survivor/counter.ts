@@ -6,8 +6,9 @@ import { z } from "zod";
 export default defineAgent({
   type: "counter",
   doc: "Counts, and never forgets.",
-  protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
-  requests: { add: "total" },
+  requests: {
+    add: { input: z.object({ amount: z.int() }), output: z.object({ value: z.int() }) },
+  },
   durable: z.object({ value: z.int().default(0) }),
   on: {
     add({ durable }, { amount }, ctx) {

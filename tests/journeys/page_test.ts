@@ -31,11 +31,11 @@ test("ovid watch: a counter on three boxes has its value on the first screen, an
 
     await add(321);
     await value(4321).waitFor();
-    await page.waitForSelector('[aria-current]:has-text("total")');
+    await page.waitForSelector('[aria-current]:has-text("add.done")');
     const events = await page.textContent('[aria-label="Events"]') ?? "";
     assertMatch(
       events,
-      /counter -> \S+ {2}total \{"value":4321\}.* -> counter {2}add \{"amount":321\}/,
+      /counter -> \S+ {2}add\.done \{"value":4321\}.* -> counter {2}add \{"amount":321\}/,
     );
     await assertReadable(page, "an idle grid");
 

@@ -31,9 +31,9 @@ Deno.test("the books of the shop agree while its alarms, questions and activitie
   const messages = [
     {
       message: { type: "place", order: "{key}", item: "tea", units: "{amount}" },
-      answers: ["state"],
+      answers: ["place.done"],
     },
-    { message: { type: "pay", order: "{key}" }, answers: ["state"] },
+    { message: { type: "pay", order: "{key}" }, answers: ["pay.done"] },
   ];
   await passChange({
     grids: [

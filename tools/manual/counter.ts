@@ -5,7 +5,8 @@ import { z } from "zod";
 
 export default defineAgent({
   type: "counter",
-  protocol: { add: z.object({ amount: z.int() }), total: z.object({ total: z.int() }) },
-  requests: { add: "total" },
+  requests: {
+    add: { input: z.object({ amount: z.int() }), output: z.object({ total: z.int() }) },
+  },
   on: { add() {} },
 });

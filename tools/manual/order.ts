@@ -4,23 +4,21 @@ import { defineAgent } from "ovid";
 import { z } from "zod";
 
 const order = z.string();
+const state = z.object({ cents: z.int(), paid: z.int() });
 
 export const parts = {
-  protocol: {
-    place: z.object({ order, units: z.int() }),
-    pay: z.object({ order }),
-    get: z.object({ order }),
-    state: z.object({ cents: z.int(), paid: z.int() }),
-    changed: z.object({ order, status: z.string() }),
+  protocol: { changed: z.object({ order, status: z.string() }) },
+  requests: {
+    place: { input: z.object({ order, units: z.int() }), output: state },
+    pay: { input: z.object({ order }), output: state },
   },
+  queries: { get: { input: z.object({ order }), output: state } },
 };
 
 export default defineAgent({
   ...parts,
   type: "order",
   keyedBy: "order",
-  requests: { place: "state", pay: "state" },
-  queries: { get: "state" },
   activities: {
     charge: { input: z.object({ cents: z.int() }), output: z.object({ receipt: z.string() }) },
   },

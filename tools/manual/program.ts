@@ -18,24 +18,23 @@ export { default as order } from "./order.ts";
 export const input = z.object({ tenant: z.string() });
 export const output = z.null();
 
-const cart = {
-  add: z.object({ cart: z.string(), item: z.string() }),
-  get: z.object({ cart: z.string() }),
-  items: z.object({ items: z.array(z.string()) }),
-};
-
 const cartAgent = defineAgent({
   type: "cart",
-  protocol: cart,
-  requests: { add: "items" },
+  requests: {
+    add: {
+      input: z.object({ cart: z.string(), item: z.string() }),
+      output: z.object({ items: z.array(z.string()) }),
+    },
+  },
   on: { add() {} },
 });
 
 export const article = defineAgent({
   type: "article",
   keyedBy: "slug",
-  protocol: { get: z.object({ slug: z.string(), viewer: z.string() }), article: z.object({}) },
-  queries: { get: "article" },
+  queries: {
+    get: { input: z.object({ slug: z.string(), viewer: z.string() }), output: z.object({}) },
+  },
   durable: z.object({ author: z.string(), tags: z.array(z.string()), at: z.int(), likes: z.int() })
     .partial(),
   index: ({ author, tags, at, likes }) => ({ author, tags, at, likes }),
@@ -49,7 +48,6 @@ export const message = z.object({ author: z.string(), text: z.string() });
 const channel = defineAgent({
   type: "channel",
   keyedBy: "channel",
-  protocol: {},
   durable: z.object({}),
   rows: {
     messages: {
@@ -73,7 +71,6 @@ export const chat = defineAgent({
 export const seat = defineAgent({
   type: "seat",
   keyedBy: "seat",
-  protocol: {},
   durable: z.object({ heldAt: z.int().optional() }),
   on: {},
 });

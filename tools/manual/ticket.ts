@@ -6,11 +6,12 @@ import { z } from "zod";
 export default defineAgent({
   type: "ticket",
   keyedBy: "ticket",
-  protocol: {
-    change: z.object({ ticket: z.string(), tenant: z.string() }),
-    changed: z.object({ ok: z.boolean() }),
+  requests: {
+    change: {
+      input: z.object({ ticket: z.string(), tenant: z.string() }),
+      output: z.object({ ok: z.boolean() }),
+    },
   },
-  requests: { change: "changed" },
   durable: z.object({ tenant: z.string().default("") }),
   on: { change() {} },
 });

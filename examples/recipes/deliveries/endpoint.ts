@@ -6,15 +6,18 @@ import { z } from "zod";
 /** How many events an endpoint may have waiting. It refuses further ones. */
 export const backlogMax = 1000;
 
+const outcome = z.object({ ok: z.boolean() });
+
 export default defineAgent({
   type: "endpoint",
   keyedBy: "endpoint",
-  protocol: {
-    configure: z.object({ endpoint: z.string(), url: z.url({ protocol: /^https?$/ }).nullable() }),
-    notify: z.object({ endpoint: z.string(), event: z.json() }),
-    done: z.object({ ok: z.boolean() }),
+  requests: {
+    configure: {
+      input: z.object({ endpoint: z.string(), url: z.url({ protocol: /^https?$/ }).nullable() }),
+      output: outcome,
+    },
+    notify: { input: z.object({ endpoint: z.string(), event: z.json() }), output: outcome },
   },
-  requests: { configure: "done", notify: "done" },
   activities: {
     post: {
       input: z.json(),

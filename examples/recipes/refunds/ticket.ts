@@ -6,11 +6,10 @@ import { z } from "zod";
 export default defineAgent({
   type: "ticket",
   keyedBy: "ticket",
-  protocol: {
-    sell: z.object({ ticket: z.string(), concert: z.string(), cents: z.int().min(1) }),
-    refund: z.object({ ticket: z.string() }),
+  requests: {
+    sell: { input: z.object({ ticket: z.string(), concert: z.string(), cents: z.int().min(1) }) },
+    refund: { input: z.object({ ticket: z.string() }) },
   },
-  requests: { sell: null, refund: null },
   activities: {
     payBack: { input: z.int(), output: z.null(), perSecond: 25 },
   },

@@ -15,17 +15,16 @@ export const report = z.object({
   status: status.extract(["failed", "paid"]),
 });
 
+const state = z.object({ status });
+
 export default defineAgent({
   type: "invoice",
   keyedBy: "invoice",
-  protocol: {
-    issue: z.object({ invoice, cents }),
-    report,
-    get: z.object({ invoice }),
-    state: z.object({ status }),
+  requests: {
+    issue: { input: z.object({ invoice, cents }), output: state },
+    report: { input: report, output: state },
   },
-  requests: { issue: "state", report: "state" },
-  queries: { get: "state" },
+  queries: { get: { input: z.object({ invoice }), output: state } },
   activities: { collect: { input: z.object({ cents }), output: z.null() } },
   durable: z.object({ status: status.default("draft"), sequence: z.int().default(0) }),
   on: {

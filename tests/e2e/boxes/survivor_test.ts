@@ -19,7 +19,7 @@ Deno.test("an agent with data moves from one box to three, and takes them along"
     return (await ovid(["send", grid, "counter", message, "--timeout", "60000"])).stdout;
   };
   live({ box });
-  assertEquals(await add(5), 'total {"value":5}\n');
+  assertEquals(await add(5), 'add.done {"value":5}\n');
   live({ boxes });
   {
     await using kept = new Running(["box", grid, box]);
@@ -34,8 +34,8 @@ Deno.test("an agent with data moves from one box to three, and takes them along"
   Deno.renameSync(`${grid}.record`, record);
   live({ box, boxes });
   assertStringIncludes((await ovid(["box", grid, box])).stderr, "mostly on new boxes");
-  assertEquals(await add(2), 'total {"value":7}\n');
-  assertEquals(await add(1), 'total {"value":8}\n');
+  assertEquals(await add(2), 'add.done {"value":7}\n');
+  assertEquals(await add(1), 'add.done {"value":8}\n');
 });
 
 Deno.test("ovid check --expand prints a grid that runs as it is; a sandbox is refused", async () => {

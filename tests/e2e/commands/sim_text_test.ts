@@ -96,7 +96,7 @@ Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own 
   const [a, b] = Array.from(storyIn(stdout).matchAll(/add \{"amount":(\d)/g), ([, n]) => Number(n));
   assertMatch(stdout, new RegExp(`expected total to be ${a + b}, got ${b}\n`));
   const call = (amount: number) =>
-    `counter  client1: add {"amount":${amount}} => update {"value":${amount}}; answer total {"value":${amount}}`;
+    `counter  client1: add {"amount":${amount}} => update {"value":${amount}}; answer add.done {"value":${amount}}`;
   assertEquals(withoutTimes(storyIn(stdout)).split("\n"), [call(a), call(b)]);
   assertMatch((await counter.sim(...small, "--parts")).stdout, /counter\/r\dof3/);
   const { expected, seen, story } = JSON.parse((await counter.sim(...small, "--json")).stdout);

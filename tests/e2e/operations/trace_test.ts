@@ -86,12 +86,12 @@ Deno.test("ovid trace: an agent on several boxes has its own name and mail, and 
   }
   const message = '{"type":"add","amount":2}';
   const sent = await ovid(["send", grid, "counter", message, "--as", "ann", "--timeout", "60000"]);
-  assertEquals(sent.stdout, 'total {"value":2}\n', sent.stderr);
+  assertEquals(sent.stdout, 'add.done {"value":2}\n', sent.stderr);
   await eventually("the answer", () => own.stdout.includes('{"value":2}\n'), waitMs);
   // The client repeats its request if the answer takes long.
   assertEquals(
     new Set(own.stdout.split("\n").slice(0, -1).map((line) => line.slice(14))),
-    new Set(['ann -> counter  add  {"amount":2}', 'counter -> ann  total  {"value":2}']),
+    new Set(['ann -> counter  add  {"amount":2}', 'counter -> ann  add.done  {"value":2}']),
   );
   assertEquals([(await named.end()).code, (await part.end()).code], [0, 0]);
   assertMatch(named.stdout, /ann -> counter {2}add/);

@@ -29,10 +29,10 @@ Deno.test("--watch follows a service from one box to three, with its data and th
   }
 
   await test.step("ovid check names an error once, though three modules import it", async () => {
-    edit("agent.ts", 'add: "usage"', 'add: "usag"');
+    edit("agent.ts", "output: usage", "outpu: usage");
     const { stderr } = await run("check", "--run-plugins");
     assertEquals(stderr.match(/Cannot \w+/g), ["Cannot define"]);
-    edit("agent.ts", '"usag"', '"usage"');
+    edit("agent.ts", "outpu: usage", "output: usage");
   });
 
   edit("agent.ts", "10_000", "3_600_000");
@@ -52,9 +52,8 @@ Deno.test("--watch follows a service from one box to three, with its data and th
 
   await test.step("an added request logs one line, and serves gateways and clients", async () => {
     const added = read("agent.ts")
-      .replace("protocol: {", "$& ping: z.object({ customer }),")
-      .replace("requests: {", '$& ping: "usage",')
-      .replace(" on: {", '$& ping: (s, _, ctx) => ctx.answer({ type: "usage", ...s.durable }),');
+      .replace("requests: {", "$& ping: { input: z.object({ customer }), output: usage },")
+      .replace(" on: {", "$& ping: ({ durable }) => durable,");
     assertMatch(await logs("reloaded", 1, () => write("agent.ts", added)), /^.* for meter\n$/);
     assertEquals(await post("meter/ping"), 2);
     const ping = '{"type":"ping","customer":"ann"}';

@@ -178,8 +178,8 @@ test("ovid sim --report: an agent with boxes has its own name, state and message
     const internal = /prepare|commit|ovid\.|counter\//;
     await page.keyboard.press("End");
     await page.selectOption('[aria-label="State"] select', "counter");
-    const [, total] = /total \{"value":(\d+)\}[^]*$/.exec(
-      (await texts(page)).findLast((text) => /counter -> \S+ +total/.test(text)) ?? "",
+    const [, total] = /add\.done \{"value":(\d+)\}[^]*$/.exec(
+      (await texts(page)).findLast((text) => /counter -> \S+ +add\.done/.test(text)) ?? "",
     ) ?? [];
     assertStringIncludes(await page.textContent('[aria-label="State"] ul') ?? "", `value ${total}`);
     assertNotMatch(await page.textContent("main") ?? "", internal);
@@ -205,7 +205,7 @@ Deno.test("ovid sim --diagram: the parts of an agent with boxes are drawn only w
     return await Deno.readTextFile(file);
   };
   const [own, parts] = await Promise.all([draw(), draw("--parts")]);
-  assertMatch(own, />add amount: \d+<[^]*>total value: \d+</);
+  assertMatch(own, />add amount: \d+<[^]*>add\.done value: \d+</);
   assertNotMatch(own, /prepare|ovid\.|counter\//);
   assertMatch(parts, />prepareOk</);
 });

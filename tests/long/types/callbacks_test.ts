@@ -17,7 +17,7 @@ Deno.test("callBack() takes only the requests of the agents in callsBack", () =>
         // @ts-expect-error: A field is missing.
         callBack("invoices", { type: "report", invoice, status: "paid" });
         // @ts-expect-error: An answer is not a request.
-        callBack("invoices", { type: "state", status: "paid" });
+        callBack("invoices", { type: "get.done", status: "paid" });
         return null;
       },
     },
