@@ -169,8 +169,11 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   assertEquals(waysIn.length, 3);
   const outside = new Terminal(Deno.makeTempDirSync({ dir: workspace.path }), first.env);
   for (const line of waysIn) await outside.run({ line, typed: "", printed: undefined, code: 0 });
+  // The README opens with some lines of what this command prints.
+  const story = /^```text\n(.*?)^```$/ms.exec(readme)?.[1] ?? "";
+  assertStringIncludes(story, "THROWS");
   await new Terminal(saveService(workspace.file("order")), first.env)
-    .run({ ...next("ovid sim"), code: 10 });
+    .run({ ...next("ovid sim"), printed: `...\n${story.replaceAll("\n", "\n...\n")}`, code: 10 });
   assertEquals(commands, []);
 
   const line = "ovid sim examples/guide/03_counter/broken.json 2 --shrink --diagram run.svg";
