@@ -151,7 +151,7 @@ export const faultTable: { readonly [Kind in FaultKind]: FaultDefinition<Kind> }
         : `the others not reached by ${boxes.join(", ")}`,
   },
   churn: {
-    does: "gives a quorum [many leaders in a row](#test-a-protocol-of-your-own)",
+    does: "gives a quorum many leaders in a row",
     needs: ["partition"],
     applies: { scenario: ({ hasServers }) => hasServers },
     share: "churnShare",

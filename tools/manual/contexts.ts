@@ -62,7 +62,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "async function": using("text as gateway"),
     "for await": using("chats", `let draft = ""; ${hole}`),
   },
-  "docs/reference/grid.md": { "": using("defineService") },
+  "docs/reference/protocols/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
     "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),
     "activities: { refund": inAgent(`${durable("")} onResult: { refund() {} },`),

@@ -2,7 +2,7 @@
 // what varies, in tests/e2e/shared/shown_output.ts.
 
 /** The pages that users read. The reference of commands is generated from their help. */
-const PAGE = /^(README|(docs|examples)\/(?!reference\/commands\.md).*)\.md$/;
+const PAGE = /^(README|(docs|examples)\/(?!reference\/(protocols\/)?commands\.md).*)\.md$/;
 
 /** The places where `ovid check --data` prints three dots itself. */
 const PRINTED_DOTS = /", \.\.\.\)$|as with \.\.\.old\b/g;

@@ -1,4 +1,5 @@
-// The generated part of docs/reference/agents.md: the built-in agents, from their definitions.
+// The built-in agents, from their definitions: the gateway in docs/reference/http.md, and the others in
+// docs/reference/protocols/agents.md.
 
 import { builtIns } from "../../agents/registry.ts";
 import { builtInComposites } from "../../core/config/composite.ts";
@@ -10,22 +11,38 @@ import { type DocumentedSchema, schemaTable } from "./schema_table.ts";
 const isPreset = ({ type }: AgentDefinition): boolean =>
   /^(chat|dummy|vr_tty|(kvs|load)_\w+|paxos_(client|controller|replica))$/.test(type);
 
+const definitions = [...builtIns.values(), ...builtInComposites.values()]
+  .toSorted((a, b) => a.type < b.type ? -1 : 1);
+
+const isGateway = ({ type }: AgentDefinition): boolean => type === "gateway";
+
+export const gatewayBlocks = (shown = new Map<string, string>()): Record<string, string> => ({
+  attrs: definitions.filter(isGateway).map((each) => attrsOf(each, "../http.md#attrs", shown)).join(
+    "",
+  ),
+});
+
 export function agentBlocks(): Record<string, string> {
-  const definitions = [...builtIns.values(), ...builtInComposites.values()];
-  const sorted = definitions.toSorted((a, b) => a.type < b.type ? -1 : 1);
+  // Gobby's gateway only names the attrs that it shares with the other one.
   const shown = new Map<string, string>();
-  const sections = sorted.filter((each) => !isPreset(each)).map((each) => sectionOf(each, shown));
-  const presets = sorted.filter(isPreset).map(({ type, doc }) => `- \`${type}\`: ${doc}`);
+  gatewayBlocks(shown);
+  const sections = definitions.filter((each) => !isPreset(each) && !isGateway(each)).map((each) =>
+    [`## ${each.type}`, each.doc, attrsOf(each, `#${each.type}`, shown)].join("\n\n")
+  );
+  const presets = definitions.filter(isPreset).map(({ type, doc }) => `- \`${type}\`: ${doc}`);
   return { agents: sections.join("\n\n"), presets: presets.join("\n") };
 }
 
-function sectionOf({ type, doc, attrs }: AgentDefinition, shown: Map<string, string>): string {
+function attrsOf(
+  { type, attrs }: AgentDefinition,
+  url: string,
+  shown: Map<string, string>,
+): string {
   const { properties = {}, ...rest }: DocumentedSchema = toJsonSchema(attrs) ?? {};
   // A grid file does not have the attrs that Ovid sets.
   const own = Object.entries(properties).filter(([, attr]) =>
     !attr.description?.startsWith("Set by ")
   );
   const schema = { ...rest, properties: Object.fromEntries(own) };
-  const place = { link: `[\`${type}\`](#${type})`, shown };
-  return [`## ${type}`, doc, schemaTable(schema, { head: "attr", place })].join("\n\n");
+  return schemaTable(schema, { head: "attr", place: { link: `[\`${type}\`](${url})`, shown } });
 }

@@ -1,4 +1,5 @@
-// The generated parts of docs/reference/commands.md: the help of the commands, and once what several of them share.
+// The generated parts of docs/reference/commands.md and docs/reference/protocols/commands.md: the help
+// of the commands, and once what several of them share.
 
 import { commands } from "../../cli/commands.ts";
 import { type Command, helpOf } from "../../cli/shell/command.ts";
@@ -7,28 +8,58 @@ import { table, verbatim } from "./markdown.ts";
 /** The groups whose commands get only a line, since other pages of the manual describe them. */
 const listedGroups = ["Teach", "Ported programs"];
 
-export async function commandBlocks(): Promise<Record<string, string>> {
-  const loaded = await Promise.all(
+/** The other commands that the author of a service does not need. */
+const protocolCommands = ["gobby", "explore", "judge", "bench"];
+
+interface LoadedCommand {
+  readonly group: string;
+  readonly summary: string;
+  readonly command: Command;
+}
+
+const loadCommands = (): Promise<LoadedCommand[]> =>
+  Promise.all(
     commands.map(async ({ group, summary, load }) => ({ group, summary, command: await load() })),
   );
-  const all = loaded.map(({ command }) => command);
-  const described = loaded.filter(({ group }) => !listedGroups.includes(group));
-  const shared = sharedFlags(described.map(({ command }) => command));
+
+const isListed = ({ group }: LoadedCommand): boolean => listedGroups.includes(group);
+const isForProtocols = ({ command }: LoadedCommand): boolean =>
+  protocolCommands.includes(command.name);
+
+const sharedAmong = (loaded: readonly LoadedCommand[]): Map<string, string> =>
+  sharedFlags(loaded.filter((each) => !isListed(each)).map(({ command }) => command));
+
+const sectionsOf = (described: readonly LoadedCommand[], shared: Map<string, string>): string =>
+  described.map(({ command, summary }) =>
+    `## ovid ${command.name}\n\n${verbatim(shortHelpOf(command, summary, shared))}`
+  ).join("\n\n");
+
+export async function commandBlocks(): Promise<Record<string, string>> {
+  const loaded = await loadCommands();
+  const described = loaded.filter((each) => !isListed(each) && !isForProtocols(each));
+  const shared = sharedAmong(loaded);
   const index = Array.from(
     Map.groupBy(described, ({ group }) => group),
     ([group, members]) => [group, linksTo(members.map(({ command }) => command))],
   );
-  const withDefaultGrid = linksTo(all.filter(({ hasDefaultGrid }) => hasDefaultGrid));
+  const withDefaultGrid = linksTo(
+    loaded.map(({ command }) => command).filter(({ hasDefaultGrid }) => hasDefaultGrid),
+  );
   return {
     index: [
       table(["task", "commands"], index),
       `In a folder with a \`grid.json\`, you may leave out \`GRID\` for ${withDefaultGrid}.`,
     ].join("\n\n"),
     shared: table(["flag", "does"], Array.from(shared, ([flag, doc]) => [`\`${flag}\``, doc])),
-    commands: described.map(({ command, summary }) =>
-      `## ovid ${command.name}\n\n${verbatim(shortHelpOf(command, summary, shared))}`
-    ).join("\n\n"),
-    listed: loaded.filter((each) => !described.includes(each)).map(({ command, summary }) =>
+    commands: sectionsOf(described, shared),
+  };
+}
+
+export async function protocolCommandBlocks(): Promise<Record<string, string>> {
+  const loaded = await loadCommands();
+  return {
+    commands: sectionsOf(loaded.filter(isForProtocols), sharedAmong(loaded)),
+    listed: loaded.filter(isListed).map(({ command, summary }) =>
       `- \`ovid ${command.name} ${command.synopsis}\`: ${summary}.`
     ).join("\n"),
   };

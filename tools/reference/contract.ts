@@ -1,5 +1,5 @@
-// The generated parts of docs/reference/contract.md: the members of the contract's interfaces, each with the
-// first paragraph of its doc comment.
+// The generated parts of the contract's pages: the members of its interfaces, each with the first
+// paragraph of its doc comment. A member that only services or only protocols need is on their page.
 
 import { join } from "@std/path";
 import ts from "typescript";
@@ -7,20 +7,43 @@ import { ROOT } from "../files.ts";
 import { commentOf, statementsIn } from "./declarations.ts";
 import { table } from "./markdown.ts";
 
-export function contractBlocks(): Record<string, string> {
-  return {
-    definition: membersOf("core/contract/agent.ts", "Agent"),
-    context: membersOf("core/contract/context.ts", "Context"),
-    ask: membersOf("core/contract/context.ts", "AskOptions"),
-    devices: membersOf("core/contract/devices.ts", "DeviceOutputs"),
-  };
-}
+/** The members of `Agent` and `Context` that only one kind of agent needs. */
+const ownMembers = {
+  service:
+    /^(recover|requiredAlarms|calls|requests|queries|volatile|keyedBy|rows|index|sortable|search|unique|timeline|verify|activities|onResult|key|setAlarm|clearAlarm|run|cancel|delete|publish)$/,
+  protocol:
+    /^(strict|ports|routes|early|replica|record|devices|asks|apply|prepare|onDevice|onStop|targets|accepts|send|sendTo|reply|setTimer|clearTimer|append|output|stop|fail)$/,
+};
 
-function membersOf(path: string, name: string): string {
+type IsShown = (member: string) => boolean;
+
+const blocksOf = (isShown: IsShown): Record<string, string> => ({
+  definition: membersOf("core/contract/agent.ts", "Agent", isShown),
+  context: membersOf("core/contract/context.ts", "Context", isShown),
+});
+
+export const contractBlocks = (): Record<string, string> => ({
+  ...blocksOf((member) => !Object.values(ownMembers).some((own) => own.test(member))),
+  ask: membersOf("core/contract/context.ts", "AskOptions"),
+});
+
+export const serviceBlocks = (): Record<string, string> =>
+  blocksOf((member) => ownMembers.service.test(member));
+
+export const protocolBlocks = (): Record<string, string> =>
+  blocksOf((member) => ownMembers.protocol.test(member));
+
+export const deviceBlocks = (): Record<string, string> => ({
+  devices: membersOf("core/contract/devices.ts", "DeviceOutputs"),
+});
+
+function membersOf(path: string, name: string, isShown: IsShown = () => true): string {
   const found = statementsIn(join(ROOT, path)).filter(ts.isInterfaceDeclaration)
     .find((each) => each.name.text === name);
   if (found === undefined) throw new Error(`Cannot document ${name}: ${path} does not declare it`);
-  const rows = found.members.map((member) => [`\`${signatureOf(member)}\``, summaryOf(member)]);
+  const rows = found.members.filter((member) => isShown(member.name?.getText() ?? "")).map((
+    member,
+  ) => [`\`${signatureOf(member)}\``, summaryOf(member)]);
   return table(["name", "meaning"], rows);
 }
 

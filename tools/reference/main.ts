@@ -5,27 +5,33 @@ import { join } from "@std/path";
 import { alertsFile, realDurations } from "../../cli/export/alerts.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT, runDeno } from "../files.ts";
-import { agentBlocks } from "./agents.ts";
+import { agentBlocks, gatewayBlocks } from "./agents.ts";
 import { alertBlocks } from "./alerts.ts";
 import { apiPages } from "./api.ts";
-import { commandBlocks } from "./commands.ts";
-import { contractBlocks } from "./contract.ts";
+import { commandBlocks, protocolCommandBlocks } from "./commands.ts";
+import { contractBlocks, deviceBlocks, protocolBlocks, serviceBlocks } from "./contract.ts";
 import { faultBlocks } from "./faults.ts";
 import { formatBlocks } from "./formats.ts";
-import { gridBlocks, gridSchemaText } from "./grid.ts";
+import { gridBlocks, gridSchemaText, protocolGridBlocks } from "./grid.ts";
 
 /** The generated parts of a page, by their names. */
 type Blocks = Readonly<Record<string, string>>;
 
 const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
-  "docs/reference/agents.md": agentBlocks,
   "docs/reference/metrics.md": alertBlocks,
   ...apiPages,
   "docs/reference/commands.md": commandBlocks,
   "docs/reference/contract.md": contractBlocks,
   "docs/reference/formats.md": formatBlocks,
   "docs/reference/grid.md": gridBlocks,
+  "docs/reference/http.md": gatewayBlocks,
+  "docs/reference/services.md": serviceBlocks,
   "docs/reference/simulator.md": faultBlocks,
+  "docs/reference/protocols/agents.md": agentBlocks,
+  "docs/reference/protocols/commands.md": protocolCommandBlocks,
+  "docs/reference/protocols/contract.md": protocolBlocks,
+  "docs/reference/protocols/devices.md": deviceBlocks,
+  "docs/reference/protocols/grid.md": protocolGridBlocks,
 };
 
 const blockPattern = /^(<!-- deno task docs: (\w+) -->)$.*?^(<!-- end -->)$/gms;

@@ -22,9 +22,10 @@ async function tryCommands(page: string, port: string) {
   }
 }
 
-Deno.test("docs/reference/http.md: the example passes ovid check, and serves again after a kill", async () => {
-  const page =
-    Deno.readTextFileSync(projectPath("docs/reference/http.md")).split(" Serve a port\n")[1] ?? "";
+Deno.test("docs/reference/protocols/devices.md: the example passes ovid check, and serves again after a kill", async () => {
+  const page = Deno.readTextFileSync(projectPath("docs/reference/protocols/devices.md")).split(
+    " Serve a port\n",
+  )[1] ?? "";
   using workspace = new Workspace();
   const cwd = workspace.path;
   const [real = 0] = freePorts(1);
