@@ -3,9 +3,10 @@
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { indexLimits, indexNamesOf } from "../../core/contract/index_fields.ts";
 import { pageLimits } from "../../core/messages/inspection.ts";
-import { type Operators, queryLimits, rangeOperators } from "../../core/messages/list_query.ts";
+import { queryLimits } from "../../core/messages/list_query.ts";
 import { isQueryOption, type ListOperation, listOperations, rowOperations } from "./lists.ts";
 import { listOptionsOf, ownRowFields } from "../../core/contract/rows.ts";
+import { type Operator, rangeOperators } from "../../core/messages/list_operators.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -205,7 +206,7 @@ function whereSchemaOf(known: readonly string[], sortable: readonly string[]): F
     not: { anyOf: [scalar, { ...objectOf({ in: any }), ...closed }] },
     all: { ...arrayOf(scalar), maxItems: queryLimits.all },
   };
-  const operands: Record<keyof Operators, Fields> = {
+  const operands: Record<Operator, Fields> = {
     ...ofValues,
     gt: bound,
     gte: bound,

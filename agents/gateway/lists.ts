@@ -19,7 +19,6 @@ import {
   parseList,
   parseOrdering,
   type TextCondition,
-  textOperators,
   whereOf,
 } from "../../core/messages/list_text.ts";
 import { oneOf, quote } from "../../core/text/wording.ts";
@@ -34,6 +33,7 @@ import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
 import { validateOptions } from "../../core/text/option_table.ts";
 import { clientNameOfRows } from "../../core/contract/rows.ts";
 import { withKeyCondition } from "../../core/messages/list_query.ts";
+import { allOperators, type Operator } from "../../core/messages/list_operators.ts";
 
 /** The part of the path after the agent. */
 export const listName = "entities";
@@ -173,7 +173,7 @@ export function operationQuestionOf(
   if (method === "GET" || method === "HEAD") {
     const isOption = (name: string) =>
       names.includes(name) && (rows !== undefined || isQueryOption(name, target.definition));
-    const syntax = { isOption, operators: textOperators };
+    const syntax = { isOption, operators: allOperators };
     const question = questionOfQuery(query, target, operation, syntax);
     if ("status" in question || isOption("search")) return question;
     const hint = `; "search" is read as a field, since the agent declares no search`;
@@ -200,7 +200,7 @@ const isOperation = (name: string): name is ListOperation => Object.hasOwn(listO
  */
 interface QuerySyntax {
   isOption(name: string): boolean;
-  readonly operators: readonly TextCondition[1][];
+  readonly operators: readonly Operator[];
 }
 
 function questionOfQuery(
@@ -254,14 +254,27 @@ function parseQuery(query: string, syntax: QuerySyntax, definition: AgentDefinit
   return { ...options, where: whereOf(conditions), asText: true };
 }
 
+/**
+ * The operators that win over a field whose name ends in them. Any other operator yields to such a
+ * field, so that adding one changes the meaning of no URL.
+ */
+const reservedSuffixes: ReadonlySet<Operator> = new Set([
+  "in",
+  "gt",
+  "gte",
+  "lt",
+  "lte",
+  "startsWith",
+]);
+
 /** Whether a parameter's name ends in an operator. A field such as `notify.all` stays a field. */
 function hasOperator(
   path: string,
-  operator: TextCondition[1],
+  operator: Operator,
   definition: AgentDefinition,
 ): boolean {
   if (!path.endsWith(`.${operator}`)) return false;
-  return (operator !== "not" && operator !== "all") || !mayHaveField(definition, path);
+  return reservedSuffixes.has(operator) || !mayHaveField(definition, path);
 }
 
 function adviceOnRepeated(name: string, isOption: boolean): string {

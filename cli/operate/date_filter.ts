@@ -6,12 +6,19 @@ import type { AgentClient } from "../../client/agent_client.ts";
 import { fillPage } from "../../client/pages.ts";
 import { operatorsOf } from "../../core/host/inspect/conditions.ts";
 import type { EntitySummary, Page } from "../../core/messages/inspection.ts";
-import type { Filter, Operators, RangeBounds } from "../../core/messages/list_query.ts";
+import type { Filter } from "../../core/messages/list_query.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { timeRange } from "../../core/text/index_time.ts";
 import { parseZonedMoment } from "../../core/text/moment.ts";
 import { quote } from "../../core/text/wording.ts";
 import { UsageError } from "../shell/command.ts";
+import {
+  isOperator,
+  type Operators,
+  operatorTable,
+  type RangeBounds,
+  type RangeOperands,
+} from "../../core/messages/list_operators.ts";
 
 type Where = NonNullable<Filter["where"]>;
 
@@ -84,13 +91,17 @@ function rangeOf(
   let gte = -Infinity;
   let lt = Infinity;
   const equalities = [...values, ...all].map((value) => ["in", value] as const);
-  for (const [operator, value] of [...Object.entries(bounds), ...equalities]) {
+  const ranges = Object.entries(bounds satisfies RangeOperands);
+  for (const [operator, value] of [...ranges, ...equalities]) {
     if (value === undefined) continue;
     const [start, end] = periodOf(field, String(value));
-    if (operator !== "lt" && operator !== "lte") {
-      gte = Math.max(gte, operator === "gt" ? end : start);
-    }
-    if (operator !== "gt" && operator !== "gte") lt = Math.min(lt, operator === "lt" ? start : end);
+    const definition = isOperator(operator) ? operatorTable[operator] : undefined;
+    // Anything but a bound asks for the whole period.
+    const { side, isInclusive } = definition?.kind === "bound"
+      ? definition
+      : { side: "both", isInclusive: true };
+    if (side !== "upper") gte = Math.max(gte, isInclusive ? start : end);
+    if (side !== "lower") lt = Math.min(lt, isInclusive ? end : start);
   }
   return { ...gte > -Infinity && { gte: `${gte}` }, ...lt < Infinity && { lt: `${lt}` } };
 }

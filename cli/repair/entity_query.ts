@@ -2,20 +2,20 @@
 
 import { quote } from "../../core/text/wording.ts";
 import { messageOf } from "../../core/error.ts";
-import { type Operators, queryLimits, validateQuery } from "../../core/messages/list_query.ts";
+import { queryLimits, validateQuery } from "../../core/messages/list_query.ts";
 import type { ListQuery } from "../../core/messages/list_steps.ts";
 import {
   parseAsk,
   parseList,
   parseOrdering,
   type TextCondition,
-  textOperators,
   whereOf,
 } from "../../core/messages/list_text.ts";
 import { type ParsedArguments, UsageError } from "../shell/command.ts";
 import { readPaging } from "./inspector.ts";
+import { allOperators, type Operator } from "../../core/messages/list_operators.ts";
 
-const signs: Record<keyof Operators, string> = {
+const signs: Record<Operator, string> = {
   in: "=",
   not: "!=",
   all: "&=",
@@ -68,7 +68,7 @@ export function describeStrayCharacters(conditions: readonly string[]): string |
 export function parseCondition(text: string): TextCondition {
   const [, field = "", sign = "", value = ""] = /^([^=]+?)([<>^!&]?=)(.*)$/s.exec(text) ??
     /^([^<>=]+)([<>])(.*)$/s.exec(text) ?? [];
-  const operator = textOperators.find((each) => signs[each] === sign);
+  const operator = allOperators.find((each) => signs[each] === sign);
   if (operator !== undefined) return [field, operator, value];
   const expected = "expected FIELD=VALUE, or a comparison in quotes, such as 'at>=100'";
   throw new UsageError(`Cannot use ${quote(text)} for --where, ${expected}`);

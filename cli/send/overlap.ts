@@ -1,16 +1,16 @@
 // Compares the `--where` of two commands by their conditions alone. Each function returns true only
 // if it is certain.
 
-import { isValueOperator, type TextCondition } from "../../core/messages/list_text.ts";
+import type { TextCondition } from "../../core/messages/list_text.ts";
 import { parseCondition } from "../repair/entity_query.ts";
+import { operatorTable, type RangeOperator } from "../../core/messages/list_operators.ts";
 
 /** The values of `--where`, as they were given. */
 export type WhereArguments = readonly string[];
 
 /** Whether `wide` matches every entity that `narrow` matches. */
 export function covers(wide: WhereArguments, narrow: WhereArguments): boolean {
-  return wide.map(parseCondition).every((condition) => {
-    const [field, operator, value] = condition;
+  return wide.map(parseCondition).every(([field, operator, value]) => {
     if (operator === "in") return needsOneOf(narrow, field, valuesOf(wide, field));
     if (operator === "all") return needsOneOf(narrow, field, [value]);
     if (operator === "not") {
@@ -19,7 +19,7 @@ export function covers(wide: WhereArguments, narrow: WhereArguments): boolean {
       return valuesOf(narrow, field, "not").includes(value) ||
         (values.length > 0 && !values.includes(value));
     }
-    return narrow.map(parseCondition).some((each) => implies(each, condition));
+    return narrow.map(parseCondition).some((each) => implies(each, [field, operator, value]));
   });
 }
 
@@ -67,15 +67,18 @@ function needsOneOf(where: WhereArguments, field: string, values: readonly strin
     valuesOf(where, field, "all").some((each) => values.includes(each));
 }
 
-function implies([field, operator, value]: TextCondition, bound: TextCondition): boolean {
-  const [boundField, boundOperator, limit] = bound;
-  if (field !== boundField || isValueOperator(operator)) return false;
-  if (operator === "startsWith") return boundOperator === operator && value.startsWith(limit);
-  const isUpper = operator.startsWith("lt");
-  if (!boundOperator.startsWith(isUpper ? "lt" : "gt")) return false;
-  if (value === limit) return operator === boundOperator || boundOperator.endsWith("e");
+function implies(
+  [field, operator, value]: TextCondition,
+  [rangeField, rangeOperator, limit]: readonly [string, RangeOperator, string],
+): boolean {
+  if (field !== rangeField) return false;
+  const own = operatorTable[operator];
+  const range = operatorTable[rangeOperator];
+  if (range.kind === "prefix") return own.kind === "prefix" && value.startsWith(limit);
+  if (own.kind !== "bound" || own.side !== range.side) return false;
+  if (value === limit) return range.isInclusive || !own.isInclusive;
   const difference = numberOf(value) - numberOf(limit);
-  return isUpper ? difference < 0 : difference > 0;
+  return own.side === "upper" ? difference < 0 : difference > 0;
 }
 
 /** NaN unless the text is a number or a date. */

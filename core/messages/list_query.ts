@@ -6,6 +6,14 @@ import { type Fields, isFields } from "../data/data.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
 import { entityKeyOf } from "../contract/entity_key.ts";
 import { mapValues } from "../data/record.ts";
+import {
+  allOperators,
+  isOperator,
+  type Operator,
+  type Operators,
+  operatorTable,
+  type RangeOperator,
+} from "./list_operators.ts";
 
 export const queryLimits = {
   /** The values of `in`, and those of `all`. */
@@ -18,29 +26,6 @@ export const queryLimits = {
   /** The distinct values that `countBy` compares. */
   distinct: 100_000,
 } as const;
-
-export const boundOperators = ["gt", "gte", "lt", "lte"] as const;
-
-/** The operators that need a sortable field. */
-export const rangeOperators = [...boundOperators, "startsWith"] as const;
-
-const allOperators = ["in", "not", "all", ...rangeOperators] as const;
-
-/** @internal */
-export type RangeBounds<Bound> = { readonly [Operator in "gt" | "gte" | "lt" | "lte"]?: Bound };
-
-/** All operators of a field must hold. A bound finds only values of its own type. */
-export type Operators = RangeBounds<string | number> & {
-  readonly in?: readonly IndexValue[];
-  /**
-   * Finds exactly the entities that its operand does not find. With `asText`, that may also be
-   * `{ gte, lt }`, since a date that an operator has typed stands for a period.
-   */
-  readonly not?: IndexValue | { readonly in: readonly IndexValue[] } | RangeBounds<string>;
-  /** Finds the entities that have each of these values. */
-  readonly all?: readonly IndexValue[];
-  readonly startsWith?: string;
-};
 
 export type Filter = {
   /** A collection, whose rows are wanted in place of the entities. The field `key` then names their entities. */
@@ -180,7 +165,7 @@ function validateOperators(
   const expected = `expected one of ${allOperators.join(", ")}`;
   if (Object.keys(operators).length === 0) return `${name} has no operator, ${expected}`;
   for (const [operator, operand] of Object.entries(operators)) {
-    if (!allOperators.some((each) => each === operator)) {
+    if (!isOperator(operator)) {
       return `${name} has the operator ${quote(operator)}, ${expected}`;
     }
     const problem = operator === "not"
@@ -190,7 +175,11 @@ function validateOperators(
   }
 }
 
-function validateOperand(path: string, operator: string, operand: unknown): string | undefined {
+function validateOperand(
+  path: string,
+  operator: Exclude<Operator, "not">,
+  operand: unknown,
+): string | undefined {
   if (operator === "in" || operator === "all") {
     if (!Array.isArray(operand)) return `${path} is not an array`;
     if (operand.length > queryLimits[operator]) {
@@ -198,7 +187,7 @@ function validateOperand(path: string, operator: string, operand: unknown): stri
     }
     return Array.from(operand, (value) => validateIndexValue(path, value)).find(Boolean);
   }
-  const isPrefix = operator === "startsWith";
+  const isPrefix = operatorTable[operator satisfies RangeOperator].kind === "prefix";
   if (typeof operand === "string" || (typeof operand === "number" && !isPrefix)) {
     return validateIndexValue(path, operand);
   }

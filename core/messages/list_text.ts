@@ -3,18 +3,16 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { messageOf } from "../error.ts";
-import { type Operators, type Ordering, rangeOperators } from "./list_query.ts";
-
-/** The operators that a field may have several times, each time with another value. */
-const valueOperators = ["in", "not", "all"] as const;
-
-export const textOperators = [...valueOperators, ...rangeOperators] as const;
-
-export const isValueOperator = (operator: keyof Operators): boolean =>
-  valueOperators.some((each) => each === operator);
+import type { Ordering } from "./list_query.ts";
+import {
+  isValueOperator,
+  type Operator,
+  type OperatorOfKind,
+  type Operators,
+} from "./list_operators.ts";
 
 /** The field must have one of the values of its `in`, none of its `not`, and each of its `all`. */
-export type TextCondition = readonly [field: string, operator: keyof Operators, value: string];
+export type TextCondition = readonly [field: string, operator: Operator, value: string];
 
 /** @throws {SyntaxError} if a field has the same bound twice. */
 export function whereOf(conditions: readonly TextCondition[]): Record<string, string | Operators> {
@@ -33,16 +31,18 @@ function operatorsOf(conditions: readonly TextCondition[]): string | Operators {
     }
     if (!isValueOperator(operator)) bounds.set(operator, value);
   }
-  const valuesOf = (wanted: keyof Operators) => [
+  const valuesOf = (wanted: Operator) => [
     ...new Set(conditions.flatMap(([, operator, value]) => operator === wanted ? [value] : [])),
   ];
-  const any = valuesOf("in");
-  const none = valuesOf("not");
-  const all = valuesOf("all");
+  const values: Record<OperatorOfKind<"values">, string[]> = {
+    in: valuesOf("in"),
+    not: valuesOf("not"),
+    all: valuesOf("all"),
+  };
   return {
-    ...any.length > 0 && { in: any },
-    ...none.length > 0 && { not: { in: none } },
-    ...all.length > 0 && { all },
+    ...values.in.length > 0 && { in: values.in },
+    ...values.not.length > 0 && { not: { in: values.not } },
+    ...values.all.length > 0 && { all: values.all },
     ...Object.fromEntries(bounds),
   };
 }

@@ -5,8 +5,8 @@ import type { IndexFields } from "../contract/index_fields.ts";
 import type { IndexField } from "../contract/index_types.ts";
 import type { EntityList, FailedEntity, Paging } from "./inspection.ts";
 import type { AgentAnswer, Declared, ProtocolOf } from "./client_types.ts";
-import type { RangeBounds } from "./list_query.ts";
 import type { ListedRow, RowId, RowOf, RowsOf } from "../contract/rows.ts";
+import type { Operator, RangeBounds } from "./list_operators.ts";
 
 /**
  * A type that a definition carries. An untyped protocol has every key, and carries nothing.
@@ -90,13 +90,20 @@ type AllOf<Value, F> = string extends F ? { readonly all: readonly Value[] }
   : never;
 
 /** @internal */
+type ConditionByOperator<Index, Sort, F extends keyof Index> =
+  & {
+    readonly in: AnyOf<ValueOf<Index, F>>;
+    readonly not: { readonly not: ValueOf<Index, F> | AnyOf<ValueOf<Index, F>> };
+    readonly all: AllOf<Exclude<Index[F], undefined>, F>;
+  }
+  & {
+    readonly [_ in keyof RangeBounds<never> | "startsWith"]: [F & Sort] extends [never] ? never
+      : RangeOf<Index[F]>;
+  };
+
+/** @internal */
 type Conditions<Index, Sort> = {
-  readonly [F in keyof Index]?:
-    | ElementOf<Index[F]>
-    | AnyOf<ValueOf<Index, F>>
-    | { readonly not: ValueOf<Index, F> | AnyOf<ValueOf<Index, F>> }
-    | AllOf<Exclude<Index[F], undefined>, F>
-    | ([F & Sort] extends [never] ? never : RangeOf<Index[F]>);
+  readonly [F in keyof Index]?: ElementOf<Index[F]> | ConditionByOperator<Index, Sort, F>[Operator];
 };
 
 /** A filter for the entities of agent `A`. A field takes a value, `in`, `not`, `all` if it is an array, and a range if it is sortable. */

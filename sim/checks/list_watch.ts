@@ -7,7 +7,6 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Inspections, type Results, resultType } from "../../core/messages/inspection.ts";
-import { boundOperators, type Operators } from "../../core/messages/list_query.ts";
 import { advanceCount, beginCount } from "../../core/messages/list_steps.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import type { Stage } from "../search/scenario.ts";
@@ -25,6 +24,13 @@ import { StateChanges } from "./state_changes.ts";
 import type { LocatedAgent } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
 import { sampleKeyOf, sampleRows } from "./row_samples.ts";
+import {
+  type Operator,
+  type Operators,
+  operatorTable,
+  type RangeOperator,
+  rangeOperators,
+} from "../../core/messages/list_operators.ts";
 
 /** The longest pause between two lists. */
 const pauseMsMax = 800;
@@ -52,13 +58,20 @@ function drawCondition(
 ): IndexValue | Operators {
   const value = pick(random, own) ?? null;
   const among = { in: [value, ...others.slice(0, 3)] };
+  const draws: Record<Exclude<Operator, RangeOperator>, () => Operators> = {
+    in: () => among,
+    not: () => ({ not: random() < 0.5 ? value : among }),
+    all: () => ({ all: own.slice(0, 3) }),
+  };
   const chance = random();
   if (chance < 0.3) return value;
-  if (chance < 0.45) return { not: random() < 0.5 ? value : among };
-  if (chance < 0.55) return { all: own.slice(0, 3) };
-  if (!isSortable || value === null || typeof value === "boolean") return among;
-  const ranges = boundOperators.map((operator): Operators => ({ [operator]: value }));
-  if (typeof value === "string") ranges.push({ startsWith: value.slice(0, -1) });
+  if (chance < 0.45) return draws.not();
+  if (chance < 0.55) return draws.all();
+  if (!isSortable || value === null || typeof value === "boolean") return draws.in();
+  const ranges = rangeOperators.flatMap((operator): Operators[] => {
+    if (operatorTable[operator].kind === "bound") return [{ [operator]: value }];
+    return typeof value === "string" ? [{ [operator]: value.slice(0, -1) }] : [];
+  });
   return pick(random, ranges) ?? value;
 }
 

@@ -2,8 +2,9 @@
 // compare a host's answers with it, so it uses none of the host's conditions, sort keys or words.
 
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
-import type { Filter, Operators, Ordering } from "../../core/messages/list_query.ts";
+import type { Filter, Ordering } from "../../core/messages/list_query.ts";
 import { rowKeyOf } from "../../core/store.ts";
+import type { Operators } from "../../core/messages/list_operators.ts";
 
 export interface Listed {
   readonly key: string;

@@ -26,6 +26,7 @@ import { conditionsIn, formatPlace, type PageLocation } from "./place.ts";
 import type { AgentProps } from "./work.ts";
 import { withDates } from "../../core/text/index_time.ts";
 import { collectionField, tableOfRows } from "./rows.ts";
+import { isValueOperator, operatorTable } from "../../core/messages/list_operators.ts";
 
 /** The most index fields that get a column. Each entity may have different ones. */
 const fieldsMax = 32;
@@ -227,9 +228,9 @@ const formatSum = (sum: number): string =>
 
 /** One value with its count, as a link to the entities that have this value. */
 function itemOf(place: PageLocation, field: string, { value, count }: ValueCount): ComponentChild {
-  // The value replaces the field's other conditions, but `not` and `all` concern a whole array.
+  // The value replaces the field's other conditions, except those that test a whole array.
   const others = (place.conditions ?? []).filter(([each, operator]) =>
-    each !== field || operator === "not" || operator === "all"
+    each !== field || (isValueOperator(operator) && operatorTable[operator].testsWholeArray)
   );
   const { [field]: _, ...where } = place.where ?? {};
   const narrowed: PageLocation = {

@@ -3,19 +3,18 @@
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
-import { type Operators, queryLimits } from "../../core/messages/list_query.ts";
-import {
-  isValueOperator,
-  parseList,
-  parseOrder,
-  type TextCondition,
-  textOperators,
-} from "../../core/messages/list_text.ts";
+import { queryLimits } from "../../core/messages/list_query.ts";
+import { parseList, parseOrder, type TextCondition } from "../../core/messages/list_text.ts";
 import { printable } from "../../core/text/escape.ts";
 import { withDates } from "../../core/text/index_time.ts";
 import { button, select, type SelectOption } from "../viewer/view.ts";
 import { replacePlace, searchField, userText } from "./elements.ts";
 import type { PageLocation } from "./place.ts";
+import {
+  allOperators,
+  isValueOperator,
+  type Operator,
+} from "../../core/messages/list_operators.ts";
 
 export interface ListOptionsProps {
   readonly place: PageLocation;
@@ -23,7 +22,7 @@ export interface ListOptionsProps {
   readonly sortable: readonly string[];
 }
 
-const operatorWords: Record<keyof Operators, string> = {
+const operatorWords: Record<Operator, string> = {
   in: "is one of",
   not: "is not one of",
   all: "has all of",
@@ -96,7 +95,7 @@ function orderFields({ place, sortable }: ListOptionsProps): ComponentChild {
 function ConditionForm({ place, fields, sortable }: ListOptionsProps): ComponentChild {
   const [draft, setDraft] = useState<{ field?: string; operator?: string; value?: string }>({});
   const { field = fields[0] ?? "", value = "" } = draft;
-  const offered = textOperators.filter((each) => isValueOperator(each) || sortable.includes(field));
+  const offered = allOperators.filter((each) => isValueOperator(each) || sortable.includes(field));
   const operator = offered.find((each) => each === draft.operator) ?? "in";
   const onSubmit = (event: Event) => {
     event.preventDefault();

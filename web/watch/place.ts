@@ -1,8 +1,9 @@
 // A place says what the page shows: the view, the agent, the search and so on. It is kept in the
 // fragment of the URL.
 
-import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
+import type { TextCondition } from "../../core/messages/list_text.ts";
 import { unicodeEscape } from "../../core/text/escape.ts";
+import { allOperators } from "../../core/messages/list_operators.ts";
 
 const views = ["health", "entities", "failing", "held", "messages"] as const;
 const texts = [
@@ -78,7 +79,7 @@ export function parsePlace(hash: string): PageLocation {
       ) => [field.slice(wherePrefix.length), value]),
     ),
     conditions: all.flatMap(([name, value]) =>
-      textOperators.filter((operator) => name.startsWith(`${operator}.`))
+      allOperators.filter((operator) => name.startsWith(`${operator}.`))
         .map((operator) => [name.slice(operator.length + 1), operator, value] as const)
     ),
     failing: fields.has("failing"),

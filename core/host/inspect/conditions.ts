@@ -4,13 +4,7 @@ import type { IndexValue } from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
 import { assert } from "../../error.ts";
-import {
-  type Filter,
-  type Operators,
-  type Ordering,
-  queryLimits,
-  rangeOperators,
-} from "../../messages/list_query.ts";
+import { type Filter, type Ordering, queryLimits } from "../../messages/list_query.ts";
 import {
   endOf,
   type FieldCondition,
@@ -23,6 +17,13 @@ import {
 import { eitherOf, type SearchTerm, termsOf, wordCountOf } from "../../text/words.ts";
 import { format8TermsOf } from "./legacy/format8_words.ts";
 import { InspectionRefusal } from "./refusal.ts";
+import {
+  type Operator,
+  type Operators,
+  operatorTable,
+  type RangeOperands,
+  rangeOperators,
+} from "../../messages/list_operators.ts";
 
 /**
  * @param hasOldWords Whether some entities may still have the words of an earlier release.
@@ -79,19 +80,20 @@ function conditionsOf(field: string, operators: Operators, asText: boolean): Fie
   const sortKeysOf = (values: readonly IndexValue[]): string[] =>
     (asText ? values.flatMap((text) => meaningsOf(text, "in")) : values).map(sortKeyOf);
   const conditions: FieldCondition[] = [];
-  const intervals = rangeOperators.some((operator) => operator in operators)
-    ? (["number", "string"] as const).map((type) => intervalOf(operators, type, asText))
+  const { in: any, all = [], not, ...ranges } = operators;
+  const intervals = rangeOperators.some((operator) => operator in ranges)
+    ? (["number", "string"] as const).map((type) => intervalOf(ranges, type, asText))
       .filter(([low, high]) => low < high)
     : undefined;
   const isWithin = (sortKey: string) =>
     intervals?.some(([low, high]) => low <= sortKey && sortKey < high) ?? true;
-  const sortKeys = operators.in && new Set(sortKeysOf(operators.in).filter(isWithin));
+  const sortKeys = any && new Set(sortKeysOf(any).filter(isWithin));
   if (sortKeys || intervals) conditions.push({ field, sortKeys, intervals });
-  for (const value of operators.all ?? []) {
+  for (const value of all) {
     conditions.push({ field, sortKeys: new Set(sortKeysOf([value])) });
   }
-  if (operators.not === undefined) return conditions;
-  const [excluded, ...more] = conditionsOf(field, operatorsOf(operators.not), asText);
+  if (not === undefined) return conditions;
+  const [excluded, ...more] = conditionsOf(field, operatorsOf(not), asText);
   assert(excluded !== undefined && more.length === 0, "the operand of not is one condition");
   return [...conditions, { ...excluded, isNegated: true }];
 }
@@ -100,11 +102,12 @@ export const operatorsOf = (wanted: IndexValue | Operators): Operators =>
   typeof wanted === "object" && wanted !== null ? wanted : { in: [wanted] };
 
 /** The values that a text may stand for: "9.90" is also the number 9.9. */
-export function meaningsOf(value: IndexValue, operator: keyof Operators): IndexValue[] {
+export function meaningsOf(value: IndexValue, operator: Operator): IndexValue[] {
   const text = String(value);
-  if (operator === "startsWith") return [text];
+  const { kind } = operatorTable[operator];
+  if (kind === "prefix") return [text];
   const numbers = text.trim() !== "" && Number.isFinite(Number(text)) ? [Number(text)] : [];
-  if (operator !== "in") return [text, ...numbers];
+  if (kind === "bound") return [text, ...numbers];
   // A code such as "007" is not the number 7, and a long id would be rounded to another one.
   return [...spelledLike(text), .../^(0\w|\d{16})/.test(text) ? [] : numbers];
 }
@@ -120,11 +123,11 @@ function spelledLike(value: IndexValue): IndexValue[] {
  * The values of one type that are within all bounds. The interval is empty if a bound has another
  * type.
  */
-function intervalOf(operators: Operators, type: keyof typeof sortTags, asText: boolean): Interval {
+function intervalOf(ranges: RangeOperands, type: keyof typeof sortTags, asText: boolean): Interval {
   let low: string = sortTags[type];
   let high = endOf(low);
   for (const operator of rangeOperators) {
-    const bound = operators[operator];
+    const bound = ranges[operator];
     if (bound === undefined) continue;
     const sortKey = (asText ? meaningsOf(bound, operator) : [bound]).map(sortKeyOf)
       .find((each) => each.startsWith(sortTags[type]));

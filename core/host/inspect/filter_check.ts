@@ -8,17 +8,23 @@
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
 import type { FilterVerdict } from "../../messages/inspection.ts";
-import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
+import type { Filter } from "../../messages/list_query.ts";
 import { endOf, type Interval } from "../../store_index.ts";
 import type { Step } from "../step.ts";
 import { meaningsOf, operatorsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import type { ListedCollection } from "./listed_collection.ts";
+import {
+  operatorTable,
+  type RangeOperands,
+  type RangeOperator,
+  rangeOperators,
+} from "../../messages/list_operators.ts";
 
 /** One value in a filter. */
 interface Operand {
   readonly field: string;
-  readonly operator: keyof Operators;
+  readonly operator: "in" | RangeOperator;
   readonly value: IndexValue;
   readonly asText: boolean;
 }
@@ -72,7 +78,7 @@ function operandsOf({ where = {}, asText = false }: Filter): Operand[] {
       }
     }
     for (const operator of rangeOperators) {
-      const value = bounds[operator];
+      const value = (bounds satisfies RangeOperands)[operator];
       if (value !== undefined) operands.push({ field, operator, value, asText });
     }
   }
@@ -116,11 +122,12 @@ class FilterCheck {
   #judgeText(operand: Operand): FilterVerdict {
     const { field, operator } = operand;
     const text = String(operand.value);
-    if (text === "" && (operator === "lt" || operator === "lte")) {
+    const definition = operatorTable[operator];
+    const isBound = definition.kind === "bound";
+    if (text === "" && isBound && definition.side === "upper") {
       return this.#hasPrefix(field, sortKeyOf(text)) ||
         problemWith(operand, "expected a bound");
     }
-    const isBound = operator !== "in" && operator !== "startsWith";
     const century = (isBound ? markedYear : signedDate).exec(text)?.[1];
     if (century === undefined) return true;
     const hasPrefix = (prefix: string): boolean =>
