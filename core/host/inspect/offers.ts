@@ -1,8 +1,8 @@
 // Which actions the console offers on a piece of work: those that actions.ts accepts, and that
 // would change something.
 
-import { isWorkflow } from "../../contract/is_workflow.ts";
 import { awaitsNextStart } from "../../contract/next_start.ts";
+import { isStuckRun } from "../../contract/run_statuses.ts";
 import {
   type WorkAction,
   workActions,
@@ -23,7 +23,7 @@ export function withOffer(step: Step, view: WorkView): WorkView {
 function offerFor(step: Step, view: WorkView, work: Work): WorkOffer {
   const isAlarm = work.kind === "alarm";
   const hasEffect: Record<WorkAction, boolean> = {
-    retry: helpsToRetry(step, view, work),
+    retry: helpsToRetry(view, work),
     hold: !work.isHeld,
     release: work.isHeld === true,
     cancel: true,
@@ -42,12 +42,10 @@ function offerFor(step: Step, view: WorkView, work: Work): WorkOffer {
 }
 
 /** Whether a retry begins an attempt, or runs a handler, sooner than a release or waiting would. */
-function helpsToRetry(step: Step, view: WorkView, work: Work): boolean {
+function helpsToRetry(view: WorkView, work: Work): boolean {
   if (view.isActivityHeld || view.isHeldByRestore) return false;
-  if (awaitsNextStart(work)) {
-    // Such an alarm of a workflow stands for a stuck run, which the same code leaves stuck.
-    return !(work.kind === "alarm" && isWorkflow(step.instance.definition));
-  }
+  // A retry with the same code leaves a stuck run stuck.
+  if (awaitsNextStart(work)) return !isStuckRun(view);
   if (view.status === "running") return true;
   if (work.kind === "question" && !work.isHeld) return true;
   // A retry gives an activity no place in its queue, and no turn under its limits.

@@ -41,8 +41,9 @@ export function setAlarm(
     );
   }
   // For work with an error, `isDue` would blame a longer wait on a wrong clock, and fire at once.
-  const isOfStuckRun = at === atNextStart && isWorkflow(step.instance.definition);
-  if (error !== undefined && !isOfStuckRun && at > step.wallNow + throwMs.most) {
+  // Only a workflow may set an alarm for the next start, which `isDue` never fires.
+  const mayAwaitStart = at === atNextStart && isWorkflow(step.instance.definition);
+  if (error !== undefined && !mayAwaitStart && at > step.wallNow + throwMs.most) {
     throw new RangeError(`Cannot set alarm ${name} with an error for more than ${throwMs.most} ms`);
   }
   if (step.scope?.isDetached) return;

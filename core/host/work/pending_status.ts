@@ -69,7 +69,11 @@ export type PendingStatus = {
   readonly heldPending?: readonly number[];
   /** The work that waits in its queue behind failing or held work. */
   readonly blocked?: readonly BlockedWork[];
-  /** How many runs of a workflow are stuck. Each has a failing alarm, which awaits the next start. */
+  /**
+   * How many alarms of a workflow have an error and are not held. These are its stuck runs
+   * (`isStuckRun`), and any alarm whose handler has thrown: the size of a queue cannot tell them
+   * apart, and a status must not read every alarm.
+   */
   readonly stuck?: number;
   /** How many activities have recently failed for good. They are not pending. */
   readonly givenUp?: number;
