@@ -4,7 +4,7 @@ import type { AgentEntry } from "../core/grid/grid.ts";
 import { roleOf, wholeType } from "../core/grid/parts.ts";
 import type { HostOptions } from "../core/host/host.ts";
 
-/** Of an agent with `boxes`, only the executors do. */
+/** Whether an agent starts activities. Of a replicated agent's parts, only the executors do. */
 export function startsActivities(
   { type }: AgentEntry,
   definitions: HostOptions["definitions"],

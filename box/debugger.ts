@@ -10,13 +10,15 @@ function nodeOptions(): string {
 /** Whether NODE_OPTIONS asks for a debugger. */
 export const wantsDebugger = (): boolean => nodeOptions().search(inspectFlag) >= 0;
 
-/** Where a debugger can attach now, however it was turned on. This loads Node's library, which would slow a box's start. */
+/**
+ * The URL at which a debugger can attach now, however it was enabled. Loads Node's library, which would slow a start.
+ */
 export function debuggerUrl(): string | undefined {
   const { state } = Deno.permissions.querySync({ name: "sys" });
   return state === "granted" ? process.getBuiltinModule("node:inspector").url() : undefined;
 }
 
-/** The variables that give a child process another debugger's flag, or none, if this process has a debugger. */
+/** If this process has a debugger, the environment variables that replace its flag with `flag` for a child process. */
 export function childDebugger(flag = ""): Record<string, string> {
   return wantsDebugger() ? { NODE_OPTIONS: nodeOptions().replace(inspectFlag, flag) } : {};
 }

@@ -29,13 +29,10 @@ import { storeOfFile } from "./store/folder.ts";
 /** How often an idle box measures. */
 const measureMs = 500;
 
-/** A change is written to SQLite's log, and then to the store, with its keys and checksums. */
+/** The write amplification of a flush: a change goes to SQLite's log, then to the store, with keys and checksums. */
 const flushFactor = 3;
 
-/**
- * On a full disk, snapshots free the space of deleted data. They are this far apart, and further if
- * they are large.
- */
+/** The interval between snapshots that free deleted data on a full disk. It grows with the size of the snapshot. */
 const reclaim = { leastMs: 2000, bytesPerMs: 10_000 } as const;
 
 /**
@@ -62,11 +59,11 @@ const inMegabytes = (bytes: number): string => `${(Math.max(0, bytes) / 1e6).toF
  */
 export class DiskSpace {
   level: SpaceLevel = "enough";
-  /** As last measured; Infinity if it is unknown. */
+  /** The free space at the last measurement; Infinity if unknown. */
   freeBytes = Infinity;
   storeBytes = 0;
   readonly #options: DiskSpaceOptions;
-  /** What has been written of the next snapshot. */
+  /** The bytes written so far of the next snapshot. */
   #draftBytes = 0;
   /** The bytes of the records since the last measurement began. */
   #appendedBytes = 0;
@@ -80,7 +77,7 @@ export class DiskSpace {
     this.#options = options;
   }
 
-  /** Completes "has a disk that". */
+  /** The state of the disk, as a phrase that follows "has a disk that". */
   get description(): string {
     const [free, kept] = [this.freeBytes, reservedBytesOf(this.#usage)].map(inMegabytes);
     return {
@@ -115,10 +112,9 @@ export class DiskSpace {
   }
 
   /**
-   * Runs the `write` of a transaction, unless that would take the last of the free space from the
-   * journal.
+   * Runs the `write` of a transaction, unless that would leave no space for the journal.
    *
-   * @throws {OvidError} `store.refused` then.
+   * @throws {OvidError} `store.refused` if it would.
    */
   async flush(changes: readonly RowChange[], write: () => Promise<void>): Promise<void> {
     let bytes = 0;
@@ -137,7 +133,7 @@ export class DiskSpace {
     }
   }
 
-  /** Resolves once the level follows a new measurement, or the one that is under way. */
+  /** Measures the free space, or joins the measurement under way, and updates `level`. */
   async measure(): Promise<void> {
     const { opened: { folder }, clock } = this.#options;
     if (folder === undefined || this.#isClosed) return;

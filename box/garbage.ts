@@ -19,7 +19,7 @@ const connectionsPerCollection = 500;
 /** A busy box puts off a collection until it has accepted no connection for this long. */
 const calmMs = 60_000;
 
-/** How long a box must be idle before the garbage of its start is collected: the shortest and the longest time. */
+/** The range of the idle time after which a box collects the garbage of its start. */
 const quietMs = { min: 500, max: 1500 };
 
 /** Watches a box, and chooses when to collect. */
@@ -61,7 +61,7 @@ export class Garbage {
   tick(now: number): void {
     if (this.wasActive) this.#quietSince = now;
     if (this.#accepted > this.#acceptedAtTick) this.#acceptedAt = now;
-    // Amid thousands of callers a collection takes long enough to cause an election, and the engine collects anyway.
+    // With thousands of callers a collection takes long enough to cause an election, and the engine collects anyway.
     const isCalm = !this.wasActive || now - this.#acceptedAt >= calmMs;
     this.wasActive = false;
     if (this.#accepted >= connectionsPerCollection && isCalm) {

@@ -49,7 +49,7 @@ export class GracefulStop {
     }
   }
 
-  /** @param stop Tells an agent, and resolves when it has ended. */
+  /** @param stop Tells an agent to stop, and resolves when it has ended. */
   async handOver(
     agents: readonly AgentId[],
     stop: (agent: AgentId) => Promise<void>,

@@ -31,7 +31,7 @@ export function groupPeersOf(box: BoxId, running: Running): Set<BoxId> {
   return new Set(shared.flat().map((each) => each.box)).difference(new Set([box]));
 }
 
-/** What users call a group. */
+/** The name of a group, as users know it. */
 export function groupName(replicas: readonly AgentEntry[]): string {
   const ids = replicas.map(({ id }) => id);
   return groupOf(ids[0] ?? "") || ids.join(", ");

@@ -13,7 +13,7 @@ const others = 0o007;
 const sticky = 0o1000;
 
 /**
- * Takes all rights to one of Ovid's folders or files from other users. Returns false if it stays open to all of them, as
+ * Removes other users' permissions from one of Ovid's folders or files. Returns false if it stays open to everyone, as
  * when it belongs to another user, or its file system has no modes.
  */
 export function restrictToOwner(path: string): boolean {
@@ -32,7 +32,7 @@ export function isOpenToAll(path: string): boolean {
   return ((unlessThrown(() => Deno.statSync(path).mode) ?? 0) & others) !== 0;
 }
 
-/** What `read` returns; undefined if it needs a file or a folder that another user keeps private. */
+/** Returns the result of `read`, or undefined if permission is denied. */
 export function ifPermitted<T>(read: () => T): T | undefined {
   try {
     return read();

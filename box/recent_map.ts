@@ -5,7 +5,7 @@ export class RecentMap<Key, Value> {
   #recent = new Map<Key, Value>();
   #older = new Map<Key, Value>();
 
-  /** @param sizeMin How many entries are kept at least; at most, twice as many. */
+  /** @param sizeMin The map keeps at least this many entries, and at most twice as many. */
   constructor(sizeMin: number) {
     this.#sizeMin = sizeMin;
   }

@@ -1,4 +1,4 @@
-// The parts of a box's step to another grid that need no running box. core/host/regrid.ts says what becomes of each agent.
+// The parts of a switch to another grid that need no running box. core/host/regrid.ts says what becomes of each agent.
 
 import type { DurableImage } from "../core/messages/envelope.ts";
 import { byPresentNames, diskNameOf, type Grid, sandboxBox } from "../core/grid/grid.ts";
@@ -23,7 +23,7 @@ export function hostGridOf(box: BoxId, deployment: Deployment): Grid {
   return { ...grid, agents };
 }
 
-/** The names that agents have on a box in another grid, for those that it has there. */
+/** Pairs the new and old names of the agents that the next grid places on this box. */
 function successorsOf(
   agents: Iterable<AgentId>,
   box: BoxId,
@@ -47,7 +47,7 @@ export async function readForStart(
   return images;
 }
 
-/** Brings the agents that have data but do not run up to date, when `ended` have ended and the next grid runs. */
+/** Updates the set of agents that have data but do not run, after `ended` have ended and the next grid has started. */
 export function keptAfter(
   kept: Set<AgentId>,
   ended: readonly AgentId[],

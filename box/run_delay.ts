@@ -3,7 +3,7 @@
 
 import type { BudgetClock } from "../core/host/budget.ts";
 
-/** Over a longer time, even a quiet machine adds up delays that say nothing about the present. */
+/** The longest useful interval between samples. In a longer one, even a quiet machine adds up irrelevant delays. */
 const intervalMsMax = 1000;
 
 /** The run delay since the thread began. Only Linux reports it; elsewhere all time counts as used. */

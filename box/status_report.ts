@@ -9,10 +9,10 @@ export type Mention = {
   readonly isTitled?: true;
 };
 
-/** A text with its agents marked, so that a command can call them what the grid file calls them. */
+/** A text with its agents marked, so that a command can show them by their names in the grid file. */
 export type Words = readonly (string | Mention)[];
 
-/** Something that a box says of itself. */
+/** A finding that a box reports about itself. */
 export type BoxFinding = {
   /**
    * - `awaits`: what the box waits for before it is ready.

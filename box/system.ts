@@ -16,7 +16,7 @@ declare const OVID_BUILT: true | undefined;
 /** Whether the program is bundled, as users get it, and does not run from its sources. */
 export const isBuilt: boolean = typeof OVID_BUILT !== "undefined";
 
-/** What Unix has and Windows lacks. */
+/** Features that Unix has and Windows lacks. */
 export const systemHas = {
   /**
    * Locks that only exclude other locks. On Windows a shared lock fails all writes, and an
@@ -24,12 +24,12 @@ export const systemHas = {
    */
   advisoryLocks: !isWindows,
   /**
-   * Names that can change whatever is open. Windows renames no folder with an open file, and not
-   * every file system replaces an open file (Microsoft's FILE_RENAME_INFORMATION, "Remarks").
-   * A file that Deno has open can be renamed or removed, but not one that SQLite has open.
+   * Renaming while files are open. Windows renames no folder with an open file, and not every file system replaces an
+   * open file (Microsoft's FILE_RENAME_INFORMATION, "Remarks"). A file that Deno has open can be renamed or removed,
+   * but not one that SQLite has open.
    */
   renamesWhileOpen: !isWindows,
-  /** Windows cannot open a folder, and logs changes of names itself. */
+  /** Syncing a folder. Windows cannot open a folder, and logs changes of names itself. */
   folderSync: !isWindows,
   fileModes: !isWindows,
   colonsInNames: !isWindows,
@@ -37,7 +37,7 @@ export const systemHas = {
   signals: !isWindows,
   /** execv(3), by which a process restarts in place. */
   exec: !isWindows,
-  /** On Windows, Deno gives an inherited pipe to `node:net`, but not to `node:fs`. */
+  /** Opening an inherited pipe as a file. On Windows, Deno gives it to `node:net`, but not to `node:fs`. */
   pipesAsFiles: !isWindows,
 } as const;
 
@@ -71,7 +71,7 @@ export function unlock(file: Deno.FsFile): void {
   unlessThrown(() => file.unlockSync());
 }
 
-/** A value of Ovid's own as JSON in one word of a command: for sh, or on Windows for cmd.exe. */
+/** Quotes one of Ovid's own values as a JSON argument for sh, or on Windows for cmd.exe. */
 export function jsonWord(value: object): string {
   const text = JSON.stringify(value);
   return isWindows ? JSON.stringify(text) : `'${text}'`;

@@ -1,5 +1,5 @@
-// The time of day of a real box: it tells the other boxes what its clock shows, and reports a clock that differs from
-// theirs. core/grid/grid_clock.ts decides which time counts.
+// The time of day of a real box. The box sends its clock's time to the other boxes, and reports a clock that differs
+// from theirs. core/grid/grid_clock.ts decides which time counts.
 
 import { type ClockOffset, GridClock, needsOwnClock } from "../core/grid/grid_clock.ts";
 import { clockJumpMs } from "../core/host/clock_jumps.ts";
@@ -10,10 +10,10 @@ import type { Clock } from "../transport/clock.ts";
 import type { Mesh } from "../transport/mesh/mesh.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
 
-/** A box tells its time when a link comes up, when its clock has jumped, and this often. */
+/** How often a box sends its time. It also does so when a link comes up, and when its clock has jumped. */
 const tellEveryMs = 60_000;
 
-/** What to say after the name of a box whose clock differs. */
+/** Describes a clock offset, as a phrase that follows the name of the box. */
 export function describeOffset({ aheadMs, peer }: ClockOffset): string {
   const by = `${formatSpan(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead of" : "behind"}`;
   return peer === undefined
@@ -26,7 +26,7 @@ export class TimeOfDay {
   readonly #clock: Clock;
   readonly #log: BoxLog;
   readonly #options: () => BoxOptions;
-  /** What is known of the agents of the present grid. */
+  /** Caches, for each agent, whether it must use this machine's clock. */
   readonly #needsOwn = new Map<AgentId | undefined, boolean>();
   /** The time of day at which the monotonic time was 0, as it was known at the start. */
   readonly #firstOrigin: number;
@@ -45,7 +45,7 @@ export class TimeOfDay {
     this.follow();
   }
 
-  /** What gives each agent of a host its time. */
+  /** The host options that give each agent its time of day. */
   get hostOptions(): Pick<HostOptions, "wallNow" | "acting"> {
     const { acting } = this.#options();
     const begin = (agent: AgentId) => {
@@ -68,7 +68,7 @@ export class TimeOfDay {
     return this.#grid.offsetAt(this.#clock.wallNow(), this.#clock.now());
   }
 
-  /** The box runs another grid. */
+  /** Updates the peers and clears the cache, after the grid has changed. */
   follow(): void {
     const { box, grid } = this.#options();
     this.#grid.follow(grid.boxes.filter((each) => each !== box));

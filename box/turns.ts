@@ -1,9 +1,9 @@
-// Splits long work into stretches, so that a box can answer its peers in between.
+// Splits long work into time slices, so that a box can answer its peers in between.
 
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 
-/** How long a stretch lasts, in milliseconds. */
+/** The length of a time slice, in milliseconds. */
 export const stretchMs = 10;
 
 /** Resolves in the next turn of the event loop. Use `pause(0)` where sockets must be read. */
@@ -12,8 +12,7 @@ export function turn(): Promise<void> {
 }
 
 /**
- * Begins long work. Await the result between two pieces of the work: it lets pending events pass whenever a stretch is
- * over.
+ * Returns a function to await between pieces of long work. It yields to pending events whenever a time slice is over.
  */
 export function inStretches(clock: Clock = systemClock): () => Promise<void> {
   let until = clock.now() + stretchMs;
@@ -24,7 +23,7 @@ export function inStretches(clock: Clock = systemClock): () => Promise<void> {
   };
 }
 
-/** Runs work that yields, in stretches. */
+/** Runs a generator to its end, in time slices. */
 export async function inTurns<T>(work: Generator<unknown, T>, clock?: Clock): Promise<T> {
   const rest = inStretches(clock);
   for (;;) {

@@ -11,13 +11,13 @@ import type { AgentId } from "../../core/id.ts";
 
 /** The functions of one agent's activities, by their names. Any `Activities` fits. */
 export type ActivityCode = {
-  // As a method, since that may declare a narrower input, and a context with `emit` and `state`.
+  // Typed as a method, so that it may declare a narrower input, and a context with `emit` and `state`.
   readonly [name: string]: { run(input: unknown, context: ActivityContext): unknown }["run"];
 };
 
 export interface RunningAttempt {
   takeReply(reply: ActivityReply): void;
-  /** Aborts its signal, with a reason. It may still bring a result. */
+  /** Aborts the attempt's signal with a reason. The attempt may still return a result. */
   abort(why: string): void;
 }
 
@@ -36,12 +36,12 @@ export type RemoteStarter = (request: AttemptRequest) => RunningAttempt;
 
 const remote = Symbol("remote");
 
-/** Stands for a module that another process has loaded and checked. */
+/** Returns a stand-in for a module that another process has loaded and checked. */
 export function remoteCode(start: RemoteStarter): ActivityCode {
   return { [remote]: start };
 }
 
-/** Undefined for code in this process. */
+/** The function that starts attempts in another process; undefined for code in this process. */
 export function remoteStarterOf(code: ActivityCode = {}): RemoteStarter | undefined {
   return Object.hasOwn(code, remote) ? Reflect.get(code, remote) : undefined;
 }

@@ -14,13 +14,13 @@ import { Queue } from "../../core/host/queue.ts";
 import { pause } from "../../transport/pause.ts";
 
 export const emitLimits = {
-  /** The characters that may wait in one attempt. Beyond them, the oldest events are missed. */
+  /** The most characters that an attempt may queue. Beyond that, the oldest events are dropped. */
   waitingLength: 1 << 21,
-  /** The characters of a call, unless it has a single event. While more wait, so does the promise of `emit`. */
+  /** The most characters in a call with several events. While more are queued, the promise of `emit` stays pending. */
   callLength: 1 << 16,
-  /** The events of a call: the busy channels of a box share the most, and each gets the least. */
+  /** The events per call: a box's busy channels share `most`, and each gets at least `least`. */
   callEvents: { most: 128, least: 8 },
-  /** The pace of an attempt, which leaves room on the links for other mail. */
+  /** The rate limit of an attempt, which leaves room on the links for other mail. */
   lengthPerMs: 1 << 13,
 } as const;
 
@@ -39,10 +39,10 @@ export class AttemptChannel {
   readonly #options: AttemptChannelOptions;
   readonly #waiting = new Queue<ReturnType<typeof readEmitted>>();
   #waitingLength = 0;
-  /** The index of the first event that waits. */
+  /** The index of the first queued event. */
   #index = 0;
   #hasDropped = false;
-  /** What `emit` returns while too much waits. */
+  /** The promise that `emit` returns while the queue is too long. */
   #room: PromiseWithResolvers<void> | undefined;
   /** Set if the next call is to ask for the state. */
   #reading: PromiseWithResolvers<Reply> | undefined;
@@ -83,13 +83,13 @@ export class AttemptChannel {
     if (this.#awaited?.number === reply.number) this.#awaited.resolve(reply);
   }
 
-  /** The code has ended. Resolves once its events have left. */
+  /** Closes the channel after the code has ended. Resolves once its events have been sent. */
   async finish(): Promise<void> {
     this.#end ??= "the attempt has ended";
     await this.#sending;
   }
 
-  /** Drops all that waits. */
+  /** Drops all queued events, and fails the pending calls. */
   abort(error: string): void {
     this.#end = error;
     this.#aborted.abort();
@@ -100,7 +100,7 @@ export class AttemptChannel {
     this.#room?.resolve();
   }
 
-  /** A loop that ignores its signal must still let the box run. */
+  /** Yields to the event loop, so that a loop that ignores its signal still lets the box run. */
   #idle(): Promise<void> {
     return this.#rest ??= pause(0).then(() => this.#rest = undefined);
   }

@@ -96,7 +96,7 @@ export class FileDevice {
   }
 }
 
-/** Only the last replacement matters, and the appends after it. */
+/** Writes the changes to one file. Only the last replacement and the appends after it matter. */
 async function carryOut(
   files: DeviceFiles,
   path: string,
@@ -120,7 +120,7 @@ async function append(files: DeviceFiles, path: string, text: string): Promise<v
   }
 }
 
-/** Readers see the old file or the new one, never a part, even after a loss of power. */
+/** Replaces a file atomically: readers see the old file or the new one, even after a loss of power. */
 async function replace(files: DeviceFiles, path: string, text: string): Promise<void> {
   const temporary = `${path}.new`;
   using file = await files.open(temporary, { create: true, write: true, truncate: true });

@@ -22,11 +22,11 @@ export interface HttpServersOptions {
   readonly limits: HttpLimits;
   /** How many files the box may have open; by default what the system says. */
   readonly filesMax?: number;
-  /** Is added to each port that an agent names, except 0. */
+  /** Added to each port that an agent names, except 0. */
   readonly portOffset?: number | undefined;
   /** Shared with the box's other queues of unread output. */
   readonly backlog: SendQueueLimit;
-  /** A large value is arriving. */
+  /** Called when a large value is arriving. */
   readonly warnOfBulk?: () => void;
   readonly event: (agent: AgentId, event: HttpEvent) => void;
   readonly note: (event: string, detail: string) => void;
@@ -37,10 +37,10 @@ export class HttpServers {
   readonly #options: HttpServersOptions;
   readonly #servers = new Map<AgentId, HttpServer>();
   readonly #closing = new Set<Promise<void>>();
-  /** Made for the first port. */
+  /** The limits that all ports share. Created when the first port opens. */
   #capacity: HttpCapacity | undefined;
   #isClosed = false;
-  /** Exchange numbers stay unique when an agent restarts. */
+  /** The counter of exchanges. It is kept here so that their numbers stay unique when an agent restarts. */
   #exchanges = 0;
 
   constructor(options: HttpServersOptions) {
@@ -102,7 +102,7 @@ class HttpServer {
   readonly #connections = new Set<HttpConnection>();
   /** The connections that wait for the agent, by the number of their request. */
   readonly #exchanges = new Map<number, HttpConnection>();
-  /** Set while the server closes. */
+  /** Called when the last connection has ended. Set only while the server closes. */
   #emptied: (() => void) | undefined;
   #listener: Listener | undefined;
   readonly #serving: Promise<void>;

@@ -1,5 +1,5 @@
-// What the HTTP ports of a box may hold at once. Requests and streams are counted apart, so that neither can crowd out
-// the other, and all connections together leave the box the files that it needs for its journal and its links.
+// Limits on what the HTTP ports of a box hold at once. Requests and streams are counted separately, so that neither can
+// crowd out the other. All connections together leave enough file descriptors for the box's journal and links.
 
 import type { HttpLimits } from "../../core/contract/devices.ts";
 import { assert, unlessThrown } from "../../core/error.ts";
@@ -11,7 +11,7 @@ import {
 } from "../../core/contract/http_rules.ts";
 import { ReadPacer } from "../../transport/mesh/read_pacer.ts";
 
-/** The most open files that are kept for the rest of the box. */
+/** The most file descriptors that are reserved for the rest of the box. */
 const filesKept = 512;
 
 /** How many files this process may have open; `Infinity` where the system does not say. Deno raises it to the hard limit. */
@@ -32,14 +32,16 @@ export class Quota {
     this.problem = { ...problem, error: problem.error + advice };
   }
 
-  /** Returns whether there was enough. With the `rules` of a port, its reserve counts too. */
+  /**
+   * Takes `amount` if there is enough, and returns whether it did. A port's `rules` may allow the use of its reserve.
+   */
   take(amount: number, rules: PortRules = {}): boolean {
     if (this.#used + amount > withReserve(this.#max, rules)) return false;
     this.#used += amount;
     return true;
   }
 
-  /** The fraction of the reserve that an amount holds which was just taken; 0 within the limit. */
+  /** The share of the reserve used by an amount that was just taken; 0 while within the limit. */
   reserveShareOf(amount: number): number {
     return this.#used > this.#max ? amount / this.#max : 0;
   }
@@ -53,7 +55,7 @@ export class Quota {
 export class HttpCapacity {
   readonly connections: Quota;
   readonly streams: Quota;
-  /** The connections for which no agent works, oldest first. They make room for new ones. */
+  /** The idle connections, oldest first. They are closed to make room for new ones. */
   readonly spare = new Set<{ cut(): void }>();
   readonly reads = new ReadPacer();
   /** Makes the quota of one agent's requests. */

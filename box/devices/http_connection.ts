@@ -31,7 +31,7 @@ export interface HttpPort {
   readonly clock: Clock;
   readonly limits: HttpLimits;
   readonly backlog: SendQueueLimit;
-  /** A large body is arriving. */
+  /** Called when a large body is arriving. */
   readonly warnOfBulk?: () => void;
   readonly capacity: HttpCapacity;
   readonly requests: Quota;
@@ -44,11 +44,11 @@ export interface HttpPort {
   readonly largeBodies: Quota;
   readonly rules: PortRules & AllowedCallers;
   nextId(): number;
-  /** A complete request has arrived. */
+  /** Called when a complete request has arrived. */
   ask(request: HttpRequest, connection: HttpConnection): void;
-  /** The agent can add nothing more to this answer. `isComplete` is false if it did not get to finish it. */
+  /** Called when the agent can add nothing more to an answer. `isComplete` is false if it did not get to finish it. */
   finished(id: number, isComplete: boolean): void;
-  /** The connection is closed. */
+  /** Called when a connection has closed. */
   left(connection: HttpConnection): void;
   note(event: string, detail: string): void;
 }
@@ -78,19 +78,19 @@ export class HttpConnection {
   readonly #deadline: DeadlineTimer;
   readonly #pace: ReadThrottle;
   #phase: Phase = "reading";
-  /** What follows the current answer. */
+  /** The phase that follows the current answer. */
   #then: "idle" | "lingering" | "closed" = "idle";
-  /** What has arrived, and from `#next` on is not dealt with. Meanwhile nothing more is read. */
+  /** Parsed parts of requests. Those from `#next` on are unprocessed, and the socket is paused until they are done. */
   #parts: readonly RequestPart[] = [];
   #next = 0;
   #isReading = false;
-  /** What has arrived of a head that the parser has not accepted yet. Only kept to find its Origin. */
+  /** The text of a request head that the parser has not accepted yet. Only kept to find its Origin. */
   #rawHead = "";
   #head: RequestHead | undefined;
   #body: Buffer = empty;
   /** The length of the body so far, all of which is taken from the port's quota. */
   #bodyBytes = 0;
-  /** What the body has taken from the quota of large ones. */
+  /** The bytes that the body has taken from the quota of large bodies. */
   #largeBytes = 0;
   /**
    * Whether the body exceeds the quota of large bodies. The refusal waits for the body's end, since
@@ -145,7 +145,7 @@ export class HttpConnection {
     this.#isChunked = !isEmpty && !head.isOld;
     const framing = this.#isChunked ? "Transfer-Encoding: chunked\r\n" : "";
     this.#writer.write(Buffer.from(this.#formatHead(answer, framing)));
-    // The client would send its next request, and wait for the end of a stream that it cannot see.
+    // End an empty stream at once, or the client would send its next request behind a stream that it cannot see.
     if (isEmpty) this.#endStream(false);
   }
 
@@ -167,7 +167,7 @@ export class HttpConnection {
     // A refusal in advance would end an EventSource for good, and could promise nothing to a request with a key.
     const mayMislead = this.#hasStreamed || this.#port.rules.takesKeys;
     if (mayMislead && this.#phase !== "answered" && this.#head === undefined) return this.cut();
-    // Any other idle client is told: its next request may be on its way, and certainly does not happen.
+    // Any other idle client gets a 503: its next request may be on its way, and will certainly not run.
     if (this.#phase !== "answered") this.#refuse({ status: 503, error: "The agent has stopped" });
     this.#then = "closed";
     this.#deadline.set(this.#port.limits.lingerMs);
@@ -306,7 +306,7 @@ export class HttpConnection {
     port.ask(share === 0 ? request : { ...request, "~reserveShare": share }, this);
   }
 
-  /** The fraction of the port's reserve that the request takes: by its place or by its body, whichever is more. */
+  /** The share of the port's reserve that the request uses: by count or by body size, whichever is more. */
   #reserveShare(places: Quota): number {
     const { bodies } = this.#port;
     const ofPlaces = places.reserveShareOf(1);
@@ -360,7 +360,7 @@ export class HttpConnection {
     const request = { headers: this.#head?.headers, origin, isSeen: this.#exchange !== undefined };
     const { body, ...answer } = refusalOf(problem, request, this.#port.rules);
     if (!staysOpen) {
-      // A close while the client still sends would be a reset, in which the refusal might be lost.
+      // Closing while the client still sends would reset the connection, and the refusal might be lost.
       this.#then = "lingering";
       this.#parts = [];
     }

@@ -1,4 +1,4 @@
-// An answer as it is sent, by RFC 9112.
+// Formats HTTP answers for the wire, by RFC 9112.
 
 import { Buffer } from "node:buffer";
 import { STATUS_CODES } from "node:http";
@@ -6,9 +6,9 @@ import type { HttpAnswer } from "../../core/contract/devices.ts";
 import { finalStatus, isAnswerHeader, isHeaderValue } from "../../core/contract/http_rules.ts";
 
 /**
- * The status line and the headers, but for those that say where the answer ends.
+ * Formats the status line and the headers, except those that say where the answer ends.
  *
- * @param dropped Gets the name of each header that cannot be sent.
+ * @param dropped Called with the name of each header that cannot be sent.
  */
 export function formatHead(
   { status, contentType, headers, cookies }: HttpAnswer,
@@ -45,7 +45,7 @@ function currentDate(): string {
 
 let latestChunk = { text: "", bytes: Buffer.alloc(0) };
 
-/** A text as a chunk. One that goes to many streams in a row is encoded once, and they share its bytes. */
+/** Encodes a text as a chunk. A text that goes to many streams in a row is encoded once, and they share its bytes. */
 export function formatChunk(text: string): Uint8Array {
   if (text !== latestChunk.text) {
     const bytes = Buffer.from(`${Buffer.byteLength(text).toString(16)}\r\n${text}\r\n`);

@@ -1,5 +1,5 @@
 // Splits the bytes of a connection into the parts of requests. The work is done by llhttp, the strict parser below
-// node:http. The server of node:http is left out: it makes two streams for each request, and wants a socket of Node's.
+// node:http. The server of node:http is not used: it makes two streams for each request, and needs a Node socket.
 
 import { Buffer } from "node:buffer";
 import { getBuiltinModule } from "node:process";
@@ -11,12 +11,12 @@ import {
   joinHeaders,
 } from "../../core/contract/http_rules.ts";
 
-/** What comes before the body of a request. */
+/** The request line and the headers. */
 export interface RequestHead {
   readonly method: string;
   readonly target: string;
   readonly headers: HttpHeaders;
-  /** Whether it is HTTP/1.0, which has no chunks. */
+  /** Whether the request is HTTP/1.0, which has no chunks. */
   readonly isOld: boolean;
   /** Whether the client may send another request on this connection. */
   readonly keepsAlive: boolean;
@@ -76,7 +76,7 @@ export class RequestParser {
     };
   }
 
-  /** The parts that these bytes complete. Those of a body are valid as long as `bytes` is. */
+  /** Returns the parts that these bytes complete. Body parts are valid only as long as `bytes` is. */
   parse(bytes: Uint8Array): RequestPart[] {
     const result = this.#llhttp.execute(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
     if (typeof result !== "number") {
@@ -132,7 +132,7 @@ export class RequestParser {
   }
 }
 
-/** Makes a target a path. The host of one in absolute form replaces `Host`, by RFC 9112, section 3.2.2. */
+/** Converts a target to a path. The host of an absolute target replaces `Host`, by RFC 9112, section 3.2.2. */
 function inOriginForm(
   target: string,
   headers: HttpHeaders,
@@ -145,7 +145,7 @@ function inOriginForm(
   };
 }
 
-/** What llhttp accepts and Ovid does not: what is too long, and what a browser or a proxy might have read differently. */
+/** Refuses requests that llhttp accepts, but that are too long, or that a browser or proxy might read differently. */
 function validateHead(
   { target, headers, isOld }: RequestHead,
   { bodyBytes }: ParserLimits,

@@ -8,8 +8,8 @@ import { DeadlineTimer } from "../../transport/deadline.ts";
 import type { Connection } from "../../transport/transport.ts";
 
 /**
- * After this time in one write a client is behind, and what waits for it counts towards the box's backlog. If it counted
- * at once, one long event for thousands of streams would fill the backlog, although they all keep up.
+ * A client is behind once a write has taken this long, and its queue then counts towards the box's backlog. If it
+ * counted at once, one long event for thousands of streams would fill the backlog, although they all keep up.
  */
 const behindMs = 250;
 
@@ -17,9 +17,9 @@ export interface HttpWriterOptions {
   readonly clock: Clock;
   readonly backlog: SendQueueLimit;
   readonly limits: Pick<HttpLimits, "readMs">;
-  /** The system has taken everything. */
+  /** Called when the socket has taken all queued bytes. */
   readonly drained: () => void;
-  /** The client is too slow, or has gone. Must close the writer. */
+  /** Called when the client is too slow, or has gone. Must close the writer. */
   readonly failed: () => void;
 }
 
@@ -27,10 +27,10 @@ export class HttpWriter {
   readonly #connection: Connection;
   readonly #options: HttpWriterOptions;
   readonly #deadline: DeadlineTimer;
-  /** What follows the write that is under way. */
+  /** The bytes queued behind the write that is under way. */
   #queue: Uint8Array[] = [];
   #waitingBytes = 0;
-  /** Present while the client is behind. */
+  /** This client's share of the box's backlog, while the client is behind. */
   #share: Share | undefined;
   #isClosed = false;
 
@@ -40,7 +40,7 @@ export class HttpWriter {
     this.#deadline = new DeadlineTimer(() => this.#late(), options.clock);
   }
 
-  /** How much the system has not taken yet. */
+  /** The bytes that the socket has not taken yet. */
   get waitingBytes(): number {
     return this.#waitingBytes;
   }

@@ -28,7 +28,7 @@ export interface ProcessesOptions {
   readonly self: BoxId;
   /** All boxes that the grid has now. */
   readonly boxes: () => readonly BoxId[];
-  /** Undefined if this box cannot start others, as inside a program. */
+  /** Starts other boxes. Undefined if this box cannot, as inside a program. */
   readonly starter: BoxStarter | undefined;
   readonly event: (agent: AgentId, event: ProcessEvent) => void;
   /** Called when an agent wants its own box to end. */

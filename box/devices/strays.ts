@@ -1,8 +1,9 @@
 // Catches what activity code throws where nothing awaits it: in a forgotten promise, a timer or a listener. The runtime
-// would end the process for that. Failures of any other code stay what they are, since the box may be part of a program.
+// would end the process for that. Failures of any other code are left alone, since the box may be part of a program.
 //
-// Async context tells whose code runs, but Deno 2.9.5 has gaps. It calls the listeners of sockets, and reports the errors
-// of timers, in the context of the latest import of a new module. So timers and emitters remember who has made them.
+// Async context tells whose code runs, but Deno 2.9.5 has gaps. It calls the listeners of sockets, and reports the
+// errors of timers, in the context of the latest import of a new module. So timers and emitters remember who has made
+// them.
 
 import type { AsyncLocalStorage } from "node:async_hooks";
 import { importBlob } from "../plugins/import_blob.ts";
@@ -18,17 +19,17 @@ type Method = (this: object, ...args: unknown[]) => unknown;
 /** The catcher of the code that runs now. It follows that code through promises and callbacks. */
 let catchers: Catchers | undefined;
 
-/** What a timer or an emitter has thrown last. The runtime reports it next, unless a caller catches it. */
+/** The last error that a timer or an emitter threw. The runtime reports it next, unless a caller catches it. */
 let thrown: { readonly error: unknown; readonly catcher: Catcher | undefined } | undefined;
 
 const awaitingCode: (() => void)[] = [];
 
-/** Runs `code`. What it leaves behind may fail later, and `catcher` gets the error then. */
+/** Runs `code`, and passes later errors of its promises, timers and listeners to `catcher`. */
 export function catchingStrays<T>(catcher: Catcher, code: () => T): T {
   return (catchers ??= install()).run(catcher, code);
 }
 
-/** The same for code that imports a module. */
+/** Like {@linkcode catchingStrays}, for code that imports a module. */
 export async function importCatchingStrays<T>(
   catcher: Catcher,
   load: () => Promise<T>,
@@ -36,14 +37,14 @@ export async function importCatchingStrays<T>(
   try {
     return await catchingStrays(catcher, load);
   } finally {
-    // Takes the event loop out of that module's context.
+    // Importing an empty module takes the event loop out of the loaded module's async context.
     const empty = URL.createObjectURL(new Blob(["export {};"], { type: "text/javascript" }));
     await importBlob(empty);
     URL.revokeObjectURL(empty);
   }
 }
 
-/** Runs code of the box for an activity. What fails in it is not that activity's. */
+/** Runs the box's own code on behalf of an activity, so that its errors are not blamed on that activity. */
 export function outsideActivities(code: () => void): void {
   (catchers ??= install()).run(undefined, code);
 }
@@ -62,12 +63,12 @@ export function onActivityCode(act: () => void): void {
 /** The names of the runtime's events for failures that no code handles. */
 export const uncaughtEvents: readonly string[] = ["unhandledrejection", "error"];
 
-/** What was thrown, for one of {@linkcode uncaughtEvents}. */
+/** The thrown value of one of the {@linkcode uncaughtEvents}. */
 export function thrownIn(event: Event): unknown {
   return event instanceof ErrorEvent ? event.error ?? event.message : Reflect.get(event, "reason");
 }
 
-/** In a listener for such an event: its catcher, if activity code has caused it. */
+/** The catcher for an uncaught error's event, if activity code caused it. Call it in the event's listener. */
 export function catcherOf(event: Event): Catcher | undefined {
   if (isBrokenBelief(thrownIn(event))) return undefined;
   return event instanceof ErrorEvent && thrown !== undefined && thrown.error === event.error
@@ -75,7 +76,7 @@ export function catcherOf(event: Event): Catcher | undefined {
     : catchers?.getStore();
 }
 
-// At the first activity code, since Node's library takes long to load; and for good, since strays may outlive their box.
+// Runs with the first activity code, since Node's library is slow to load. Never undone: strays may outlive their box.
 function install(): Catchers {
   const { AsyncLocalStorage } = globalThis.process.getBuiltinModule("node:async_hooks");
   const storage: Catchers = new AsyncLocalStorage();
@@ -128,7 +129,7 @@ function guarded(callback: unknown, catcher: Catcher | undefined): unknown {
   };
 }
 
-/** The emitters of activity code, and all sockets, emit in the context in which they were made. */
+/** Makes the emitters of activity code, and all sockets, emit in the async context in which they were created. */
 function followEmitters(storage: Catchers): void {
   const { EventEmitter } = globalThis.process.getBuiltinModule("node:events");
   const makers = new WeakMap<object, Catcher>();
@@ -144,7 +145,8 @@ function followEmitters(storage: Catchers): void {
     try {
       return storage.run(catcher, () => emit.apply(emitter, args));
     } catch (error) {
-      // The runtime has no event for what a listener of "close" throws. Of other emitters, a caller may expect the error.
+      // The runtime has no event for an error in a socket's "close" listener. Other emitters' callers may expect the
+      // error.
       if (isSocket && catcher !== undefined && !isBrokenBelief(error)) {
         catcher(error);
         return true;

@@ -19,7 +19,7 @@ export function withSource(code: ActivityCode, source: PluginSource): ActivityCo
   return code;
 }
 
-/** Undefined if the thrown value has no stack, or only frames of Ovid and the runtime. */
+/** Where a value was thrown; undefined if it has no stack, or only frames of Ovid and the runtime. */
 export function throwSiteOf(thrown: unknown, code: ActivityCode = {}): ThrowSite | undefined {
   // Any getter of a thrown value may throw.
   const stacks =
@@ -66,6 +66,6 @@ function isInternal(frame: string): boolean {
   return folders.some((folder) => decodeUrls(frame).includes(folder));
 }
 
-/** The end of a frame has its file and line. */
+/** Shortens a frame from the front, since its end has the file and line. */
 const shorten = (frame: string): string =>
   frame.length > most.frameLength ? `...${frame.slice(-most.frameLength).toWellFormed()}` : frame;

@@ -9,7 +9,9 @@ import { describeImpureCall, impureFunctions, runningPure } from "../../core/pur
 
 let isInstalled = false;
 
-/** Call it before plugins are loaded: a function that a module has saved earlier is not guarded. */
+/**
+ * Installs the guards. Call it before plugins are loaded: a function that a module has saved earlier is not guarded.
+ */
 export function installPureGuards(): void {
   if (isInstalled) return;
   isInstalled = true;
@@ -34,7 +36,7 @@ function guardFunction(owner: object, name: string, call: string): void {
 
 function guardDate(): void {
   const Real = globalThis.Date;
-  // Its `length` stays 0, since `instanceof` takes eight times as long after a change of that.
+  // `Date.length` stays 0, since changing it makes `instanceof` eight times slower.
   function Date(...args: [time: number] | []): unknown {
     if (new.target === undefined) {
       if (runningPure !== undefined) refuse("Date()", Date);

@@ -1,4 +1,4 @@
-// A second thread, for what must happen while the first one is busy: signals, timers and messages wait there.
+// A second thread, for work that must happen while the main thread is too busy for signals, timers and messages.
 
 export type ProcessControl = {
   readonly exit: typeof exitProcess;
@@ -59,7 +59,7 @@ function onFatalError(act: () => void): void {
   signal(sigtrap, handler.pointer);
 }
 
-/** Runs in the thread. `Deno.exit` would only end the thread. */
+/** Ends the whole process from the second thread, where `Deno.exit` would only end the thread. */
 function exitProcess(code: number): void {
   const libraries = { linux: "libc.so.6", darwin: "libSystem.dylib", windows: "msvcrt.dll" };
   const library: string | undefined = libraries[Deno.build.os as keyof typeof libraries];

@@ -29,7 +29,7 @@ export function readBirthRecord(folder: string): BirthRecord | undefined {
   return body === undefined ? undefined : JSON.parse(body);
 }
 
-/** Creates the journal `folder` if it is missing. */
+/** Writes the record, and creates the journal `folder` if it is missing. */
 export function writeBirthRecord(folder: string, record: BirthRecord): void {
   makeFolderDurably(folder, { mode: ownerOnly.folder });
   writeChecked("birth", join(folder, birthFileName), `${JSON.stringify(record)}\n`);

@@ -18,7 +18,11 @@ export function checksumOf(text: string): string {
   return crc32c(new TextEncoder().encode(text)).toString(16).padStart(8, "0");
 }
 
-/** @param advice What the operator should do about the damaged file. */
+/**
+ * The error for a damaged file.
+ *
+ * @param advice What the operator should do about it.
+ */
 export function damaged(path: string, advice: string): OvidError {
   return new OvidError("journal.corrupt", `Cannot read "${path}": it is damaged. ${advice}`);
 }

@@ -25,7 +25,7 @@ export interface WriterVersion {
   readonly left?: boolean;
   /** The stored format of the agent's data, if that is 5 or later. */
   readonly format?: number;
-  /** What the agent's data were written under. Missing before format 8. */
+  /** The meanings (core/meaning/misreading.ts) under which the agent's data were written. Missing before format 8. */
   readonly meanings?: Meanings;
 }
 

@@ -1,5 +1,5 @@
-// Keeps code away from data that it would misread (core/meaning/misreading.ts). The manifest has what the data of each
-// agent were written under, so that travels with every backup and every copy of the folder.
+// Stops code from running on data that it would misread (core/meaning/misreading.ts). The manifest records the meanings
+// under which each agent's data were written, so they travel with every backup and every copy of the folder.
 
 import { OvidError } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../../core/grid/grid.ts";
@@ -24,7 +24,7 @@ import { readData } from "./recovery.ts";
 type Code = Omit<ManifestOptions, "images">;
 type Definitions = Code["definitions"];
 
-/** The name that the grid file has for the agent of these data. */
+/** The grid file's name for the agent that owns an entry's data. */
 export const agentNameOf = ({ id, type }: AgentEntry): string =>
   roleOf(type) === "former" ? groupOf(id) : entryOfData(id);
 
@@ -102,7 +102,7 @@ export function recordMeanings(
 ): Promise<void> {
   return amendManifest(folder, code, (entry, writer) => {
     const agent = failed.includes(entry.id) ? undefined : storedAgentOf(entry, code.definitions);
-    // Its replicas take over the data that an agent had on one box, and later code is compared with theirs.
+    // Replicas take over the data that an agent had on one box, and later code is checked against the replicas.
     if (agent !== undefined && roleOf(entry.type) === "former") return { meanings: [] };
     const meanings = agent && withMeaning(writer?.meanings, meaningOf(agent));
     return meanings && { meanings };

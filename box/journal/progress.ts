@@ -28,7 +28,7 @@ const reachedSchema = z.object({
 export type Reached = z.infer<typeof reachedSchema>;
 
 const historySchema = z.object({
-  /** Random. An empty or restored folder gets a new id. */
+  /** The history's random id. An empty or restored folder gets a new one. */
   id: z.string(),
   /** The latest starts, oldest first, each with the sequence number that it found on the disk. */
   starts: z.array(z.object({ number: z.int(), name: z.string(), found: z.int() })),
@@ -42,7 +42,7 @@ const progressSchema = z.object({ own: historySchema, peers: z.record(z.string()
 /** The history of a folder, and what its box remembers of its peers. */
 export type FolderProgress = z.infer<typeof progressSchema>;
 
-/** Reads what another box has sent; undefined if that is nothing. */
+/** Parses a `Reached` from another box; undefined if it is missing or invalid. */
 export const readReached = (json: unknown): Reached | undefined =>
   reachedSchema.safeParse(json).data;
 
@@ -63,9 +63,8 @@ export function afterStart(
 }
 
 /**
- * The history of a folder whose replicas have got over a set-back. It begins well after the start
- * that a peer remembers, since other peers may remember later ones. It keeps its id, so that the
- * same copy is detected again.
+ * The history of a folder whose replicas have recovered from a set-back. It begins well after the start that a peer
+ * remembers, since other peers may remember later ones. It keeps its id, so that the same copy is detected again.
  */
 export function afterSetBack(
   { id, starts }: StartHistory,
@@ -78,7 +77,7 @@ export function afterSetBack(
 }
 
 /**
- * What a box may tell its peers once its history is on disk. Undefined until the running start has
+ * The progress that a box may report to its peers once its history is on disk. Undefined until the running start has
  * synced a group, since the last group that it found may not have been synced.
  */
 export function reachedIn({ id, starts }: StartHistory, sequence: number): Reached | undefined {

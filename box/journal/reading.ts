@@ -35,7 +35,11 @@ export function snapshotPath(folder: string, generation: number): string {
   return join(folder, `snapshot-${generation}`);
 }
 
-/** @param bytes The file's content. If its first line claims another version, the error says so. */
+/**
+ * The error for a damaged journal or snapshot.
+ *
+ * @param bytes The file's content. If its first line claims another version, the error says so.
+ */
 export function corrupt(path: string, { offset, reason }: Damage, bytes?: Uint8Array): OvidError {
   const advice = bytes !== undefined && claimedVersion(bytes) !== "1" ? `. ${newerAdvice}` : "";
   const message = `Cannot read "${path}": at byte ${offset} ${reason}${advice}`;

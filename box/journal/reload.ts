@@ -1,4 +1,4 @@
-// What `--watch` checks before other code takes over the folder of a running box: all that the next start would check.
+// The checks that `--watch` makes before new code takes over a running box's folder: the same as at the next start.
 
 import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { roleOf } from "../../core/grid/parts.ts";

@@ -51,7 +51,7 @@ export function syncFolderOf(path: string): void {
   ifPermitted(() => sync(dirname(path), { read: true }));
 }
 
-/** Creates a folder and its missing parents durably. A synced file is lost if its folder is. */
+/** Creates a folder and its missing parents durably. Even a synced file is lost if its folder is. */
 export function makeFolderDurably(folder: string, options: Deno.MkdirOptions = {}): void {
   if (isFolder(folder)) return;
   if (!exists(dirname(folder))) makeFolderDurably(dirname(folder));

@@ -6,7 +6,7 @@ import { exhaustedBytes } from "../../core/host/disk/free_space.ts";
 import { pause } from "../../transport/pause.ts";
 import { isOutOfSpace, type JournalFiles, realFiles } from "./files.ts";
 
-/** The reserve is a share of the box's data, in whole units. */
+/** The size of the reserve: a share of the box's data, in whole units. */
 const size = { share: 1 / 16, unitBytes: 1 << 20, unitsMax: 32 } as const;
 
 /** The name of the reserve file, which is beside the journal's folder. */

@@ -28,7 +28,10 @@ const logHeaderBytes = 32;
 /** How much of a log is in memory at once. */
 const logPartBytes = 1024 * 1024;
 
-/** Call this before the process opens the store, since closing the index drops SQLite's locks. */
+/**
+ * Rewrites and syncs a store's log. Call it before this process opens the store: closing the index drops SQLite's
+ * locks.
+ */
 export async function secureStoreLog(files: JournalFiles, store: string): Promise<void> {
   const path = `${store}-wal`;
   const log = await attempt("open", path, () => files.open(path, "existing").catch(excuse));
@@ -43,7 +46,7 @@ export async function secureStoreLog(files: JournalFiles, store: string): Promis
   await attempt("reset the index of", path, () => resetIndex(store)?.close());
 }
 
-/** A closed store has no log. A log that the box may not write fails only its agent. */
+/** Ignores a missing log, as of a closed store, and a log that the box may not write, which fails only its agent. */
 function excuse(error: unknown): undefined {
   const { NotFound, PermissionDenied } = Deno.errors;
   if (error instanceof NotFound || error instanceof PermissionDenied) return undefined;
@@ -51,8 +54,8 @@ function excuse(error: unknown): undefined {
 }
 
 /**
- * The header goes last. If another process's checkpoint empties the log meanwhile, that process thus
- * never gets back a valid header together with the first of its pages.
+ * Rewrites a log in place, with the header last. If another process's checkpoint empties the log meanwhile, that
+ * process thus never gets back a valid header together with the first of its pages.
  */
 async function writeAgain(files: JournalFiles, log: JournalFile, path: string): Promise<void> {
   const { openToRead = realFiles.openToRead } = files;

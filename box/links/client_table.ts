@@ -47,21 +47,21 @@ export interface ClientTableOptions {
   readonly definitions: ReadonlyMap<string, Definition>;
   /** Logs what an operator has sent. */
   readonly audit?: (text: string) => void;
-  /** Says which mail was dropped, and why. */
+  /** Logs which mail was dropped, and why. */
   readonly dropped: (text: string) => void;
   /** Whether the grid is changing. A client may then hear of an agent a moment before this box has it, and asks again. */
   readonly isUnsettled?: () => boolean;
-  /** Mail for an agent of this box. */
+  /** Delivers mail to an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
 }
 
-/** What decides whether an agent takes a client's mail. */
+/** The facts that decide whether an agent takes a client's mail. */
 interface Receiver {
   readonly type: string;
   readonly isPart: boolean;
 }
 
-/** What a client has proved, and what it has said in its hello. */
+/** A client's proven identity, and its hello. */
 type Caller = Proof & { readonly hello?: unknown };
 
 interface Client {
@@ -70,7 +70,7 @@ interface Client {
   readonly operator: OperatorIdentity | undefined;
 }
 
-/** How many departed clients are remembered, at least. */
+/** The minimum number of departed clients to remember. */
 const leftMax = 10_000;
 
 /** How much of the name that an operator claims is logged. */
@@ -79,7 +79,7 @@ const claimLengthMax = 100;
 /** How much of a message's type and of an entity's key is logged. */
 const auditedLengthMax = 1000;
 
-/** How many logged requests are remembered, at least, so that their copies are not logged. */
+/** The minimum number of logged requests to remember, so that their copies are not logged again. */
 const auditedMax = 1000;
 
 /** Whether every client may send a message of this type. */
@@ -102,7 +102,7 @@ export class ClientTable {
     this.#options = options;
   }
 
-  /** Goes by another grid from now on. Returns the clients that must leave, since agents have got their names. */
+  /** Switches to another grid. Returns the clients that must leave, since agents now have their names. */
   follow(grid: Grid): AgentId[] {
     this.#options = { ...this.#options, grid };
     this.#agents.clear();
@@ -128,21 +128,21 @@ export class ClientTable {
     return undefined;
   }
 
-  /** Whether an agent speaks under this name. An agent on several boxes has the name itself on each box. */
+  /** Whether a name belongs to an agent. An agent on several boxes uses its own name on each box. */
   #isAgents(id: AgentId): boolean {
     const { grid: { agents }, box } = this.#options;
     return agents.has(id) || agents.has(proxyOn(box, id)) || this.#isPart(id);
   }
 
   /**
-   * Whether this is the name of a part of an agent on several boxes. The parts believe each other, and let clients change
+   * Whether this is the name of a part of an agent on several boxes. The parts trust each other, and let clients change
    * the agent's state past its own checks.
    */
   #isPart(id: AgentId): boolean {
     const { grid: { agents }, box } = this.#options;
     const words = id.split("/");
     const above = words.slice(1).map((_, index) => words.slice(0, index + 1).join("/") as AgentId);
-    // While it leaves a single box, it has parts before it has proxies.
+    // An agent that is moving off a single box has parts before it has proxies.
     return above.some((name) =>
       agents.has(proxyOn(box, name)) || agents.get(exporterOf(name))?.handover !== undefined
     );
@@ -164,7 +164,8 @@ export class ClientTable {
     const { from, to, message } = envelope;
     const receiver = this.#receiverNamed(to);
     if (receiver === undefined || isConfigAgent(to)) {
-      // A failure would keep the client from trying its other boxes. The hello has told it: see followers.ts.
+      // A failure would keep the client from trying its other boxes. It knows of the absence from the hello: see
+      // followers.ts.
       if (receiver === undefined && this.#options.isUnsettled?.()) return;
       return this.#options.dropped(`dropped mail of client ${from} for ${to}, which is not here`);
     }
@@ -191,7 +192,7 @@ export class ClientTable {
     this.#options.deliver({ ...envelope, message: { ...message, by } });
   }
 
-  /** Who a client has proved to be, or else who it claims to be. */
+  /** A client's name for the log: its proven identity, or else the name that it claims. */
   #nameOf(client: AgentId, claim: unknown): string {
     const { identity } = this.#proofOf(client);
     if (identity !== undefined) return formatIdentity(identity);
@@ -289,7 +290,7 @@ export class ClientTable {
     return receiver;
   }
 
-  /** Mail for a client, if it is still here. */
+  /** Delivers mail to a client, if it is still connected. */
   tell({ from, to, message }: Envelope): void {
     this.#clients.get(to)?.receive(
       message.type === failureType ? failureSender(from) : from,

@@ -1,6 +1,7 @@
-// What a box tells a client that follows an agent, as it says in its hello: which messages are requests, and where an agent
-// on several boxes runs. The client then sends its mail there, and saves two trips between boxes. That is told only while
-// the client gets mail through this box. It is told its hello again after each stage of a change, and each reload.
+// Informs a client about the agent that it follows, which its hello names: which messages are requests, and where an
+// agent on several boxes runs. The client then sends its mail there, and saves two trips between boxes. It learns that
+// location only while it gets mail through this box. The box repeats its hello after each stage of a change, and after
+// each reload.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -17,7 +18,7 @@ import type { BoxOptions } from "../box_options.ts";
 import { describeAbsence, movesFor } from "./moves.ts";
 import type { OperatedBox } from "../operator/service.ts";
 
-/** How often a client is told at most. */
+/** The shortest interval between two notices to a client of where its agent runs. */
 const tellMs = 500;
 
 export interface FollowerOptions extends OperatedBox {
@@ -62,7 +63,7 @@ export function welcomeFollower(
 export class Follower {
   readonly #hello: Json | undefined;
   readonly #parts: FollowerOptions;
-  /** The proxy of the agent that it follows, if that has one here. */
+  /** This box's proxy of the followed agent, if there is one. */
   #proxy: AgentEntry | undefined;
   #silentUntil = -Infinity;
   /** Set if the box lacks that agent: whether the grid was changing when the client was last told. */
@@ -74,7 +75,7 @@ export class Follower {
     this.#findAgent();
   }
 
-  /** Call this before each message to the client. */
+  /** Tells the client where its agent runs, if that is due. Call it before each message to the client. */
   guide(): void {
     const proxy = this.#proxy;
     if (proxy === undefined) return;
@@ -87,7 +88,7 @@ export class Follower {
     if (known?.boxes.some((each) => each !== box)) tell({ type: whereaboutsType, ...known });
   }
 
-  /** The box runs another grid, or other code, now. See `Moves.restored`. */
+  /** Updates the client after the grid or the code has changed. For `restored`, see `Moves.restored`. */
   follow(restored: string | undefined): void {
     const { options, tell } = this.#parts;
     const wasAbsent = this.#absence !== undefined;

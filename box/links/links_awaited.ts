@@ -8,7 +8,9 @@ import type { BoxLog } from "../box_options.ts";
 /** How long a terminal waits for links to all other boxes before its first line; the same as in GoOvid. */
 const awaitedMs = 1000;
 
-/** How long it waits if all boxes start together. There is a limit because a box may be killed before it links. */
+/**
+ * How long the wait lasts if all boxes start together. There is a limit because a box may be killed before it links.
+ */
 const togetherMs = 30_000;
 
 /** After how long a box logs which boxes it is still waiting for. */
@@ -56,7 +58,7 @@ export class LinksAwaited {
     if (this.#grid.boxes.includes(peer)) this.#missing.add(peer);
   }
 
-  /** Waits no longer for boxes that this grid lacks. */
+  /** Stops waiting for boxes that this grid lacks. */
   follow(grid: Grid): void {
     this.#grid = grid;
     for (const box of this.#missing) if (!grid.boxes.includes(box)) this.up(box);

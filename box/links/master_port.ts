@@ -26,7 +26,7 @@ export interface MasterPortOptions extends BoxNetwork {
   readonly command: (line: string) => Answer;
 }
 
-/** How much is answered at once: a few bytes of commands may ask for the log a thousand times. */
+/** The most characters of answers in one write. A few bytes of commands may ask for the log a thousand times. */
 const answerCharactersMax = 1 << 16;
 
 interface Master {
@@ -37,7 +37,7 @@ interface Master {
 /** Serves masters until it is closed. */
 export class MasterPort {
   readonly #options: MasterPortOptions;
-  /** The one that has been idle longest comes first. */
+  /** The connected masters, the longest idle first. */
   readonly #masters = new Set<Master>();
   #listener: Listener | undefined;
   #tasks = new Set<Promise<void>>();

@@ -11,7 +11,9 @@ import type { Moves } from "../../core/messages/moves.ts";
 import { groupOf, isPartOf, nameOfProxy, roleOf } from "../../core/grid/parts.ts";
 import type { BoxOptions } from "../box_options.ts";
 
-/** Undefined if the client follows nothing, or the grid has never been changed or restored. */
+/**
+ * Where the agents that a client follows are; undefined if it follows none, or the grid was never changed or restored.
+ */
 export function movesFor(
   hello: Json | undefined,
   options: BoxOptions,
@@ -31,7 +33,7 @@ export function movesFor(
   return { ...restored && { restored }, number: change?.number ?? 0, stage, isHere, places };
 }
 
-/** Says that the box lacks an agent; undefined if it has it. */
+/** The message that the box lacks an agent; undefined if the box has it. */
 export function describeAbsence(name: AgentId, { box, grid }: BoxOptions): string | undefined {
   if (isOn(box, name, grid)) return undefined;
   const home = grid.agents.get(name)?.box;
@@ -52,7 +54,7 @@ function homesOf(name: AgentId, { agents }: Grid): AgentEntry[] {
   return [...new Map(homes.map((entry) => [entry.box, entry])).values()];
 }
 
-/** The servers or replicas that belong with those of these names, which the grid may no longer have. */
+/** The servers or replicas in the same groups as `names`, which the grid may no longer have. */
 function kinOf(names: readonly unknown[], { grid, definitions }: BoxOptions): AgentEntry[] {
   const all = [...grid.agents.values()];
   const isServer = ({ type }: AgentEntry) => type === "gobby_server";

@@ -35,7 +35,7 @@ export interface BoxNetwork {
   readonly transport: Transport;
   readonly backlog: SendQueueLimit;
   readonly clock: Clock;
-  /** A large value is arriving. */
+  /** Called when a large value is arriving. */
   readonly warnOfBulk: () => void;
   readonly note: (event: string, detail: string) => void;
 }

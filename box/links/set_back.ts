@@ -30,7 +30,7 @@ import { hasIncarnation } from "../../core/contract/keeps_data.ts";
 /** The least time between two reports to the peers. */
 const reportEveryMs = 50;
 
-/** How long a peer's report may stay in memory only, unless it tells of a start or its link ends. */
+/** How long a peer's report may stay in memory only, unless it reports a new start or its link ends. */
 const writeWithinMs = 5000;
 
 /** The parts of a box that a {@linkcode SetBackWatch} works with. */
@@ -56,9 +56,9 @@ export class SetBackWatch {
   readonly #rejoining = new Map<AgentId, boolean>();
   #peers: ReadonlySet<BoxId>;
   #history: StartHistory;
-  /** The history that the file has. Peers may hear of no other. */
+  /** The history as it is on disk. Only this one may be reported to peers. */
   #stored: StartHistory | undefined;
-  /** What a peer remembers and the folder lacks, until all new incarnations are on disk. */
+  /** The progress that a peer remembers and the folder lacks. Kept until all new incarnations are on disk. */
   #evidence: Reached | undefined;
   #isClosed = false;
   #reportedSequence = -1;
@@ -79,13 +79,13 @@ export class SetBackWatch {
     for (const entry of Object.entries(stored?.peers ?? {})) this.#remembered.set(...entry);
   }
 
-  /** Call this before any agent starts. */
+  /** Checks what peers remember of this folder, and records this start. Call it before any agent starts. */
   start(): void {
     for (const [peer, reached] of this.#parts.options().remembered ?? []) this.#hear(peer, reached);
     this.#write();
   }
 
-  /** Goes by the box's present grid from now on. */
+  /** Switches to the box's current grid. */
   follow(): void {
     const options = this.#parts.options();
     this.#peers = groupPeersOf(options.box, options);
@@ -106,7 +106,7 @@ export class SetBackWatch {
     );
   }
 
-  /** There is a new link to a box whose data go with those of this one. */
+  /** Handles a new link to a box whose data are compatible with this box's. */
   linked(peer: BoxId, hello: Json | undefined): void {
     const { reached } = fieldsOf(hello);
     if (reached === undefined) return;
@@ -131,7 +131,7 @@ export class SetBackWatch {
     else this.#writeTimer ??= this.#parts.clock.startTimer(writeWithinMs, () => this.#write());
   }
 
-  /** The journal has been synced. */
+  /** Reports the journal's progress to the peers after a sync. */
   synced(): void {
     if (this.#reportTimer !== undefined || this.#peers.size === 0 || this.#isClosed) return;
     const { journal: { sequence = 0 }, clock } = this.#parts;
@@ -151,7 +151,7 @@ export class SetBackWatch {
     for (const peer of peers) if (this.#peers.has(peer)) this.#parts.tell(peer, { reached });
   }
 
-  /** Returns whether this box learns just now that its folder was set back. */
+  /** Checks what a peer remembers. Returns true if that is the first evidence that the folder was set back. */
   #hear(peer: BoxId, remembered: Reached): boolean {
     if (this.#evidence !== undefined || !isSetBack(this.#history, remembered)) return false;
     const { grid, box, definitions, stageDriver } = this.#parts.options();
@@ -168,7 +168,7 @@ export class SetBackWatch {
     return true;
   }
 
-  /** The agents beside a replica check only at their own start whether it must be taken in. */
+  /** Restarts the rejoining replicas, and the agents beside them, which check for a rejoin only when they start. */
   #restartReplicas(): void {
     const { grid, box, definitions } = this.#parts.options();
     const rejoining = new Set(this.#rejoining.keys());
@@ -216,7 +216,9 @@ export class SetBackWatch {
     }, () => {});
   }
 
-  /** A failure, as on a full disk, must not end the box: its peers only learn nothing new of it. */
+  /**
+   * Writes the progress file. A failure, as on a full disk, does not end the box: its peers just get no new reports.
+   */
   #write(): void {
     const folder = this.#folder;
     this.#writeTimer?.stop();

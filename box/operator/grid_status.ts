@@ -44,7 +44,7 @@ export function makeGridSchema() {
 
 export type GridStatus = z.infer<ReturnType<typeof makeGridSchema>>;
 
-/** Undefined if the box stands by, or was not started from a grid file. */
+/** The field `grid` of a status; undefined if the box stands by, or was not started from a grid file. */
 export function gridStatusOf({ stageDriver }: BoxOptions): GridStatus | undefined {
   if (stageDriver === undefined || stageDriver.standsBy) return undefined;
   const { progress, path, running: { id, foundedAt, aliases, version: own } } = stageDriver;

@@ -1,5 +1,6 @@
-// What keeps a box from serving. Most of that passes by itself, and the box is not ready until it has. But a group that
-// lacks a majority needs other boxes to start, and a script that starts them one at a time must not wait for this one.
+// Decides whether a box is ready. Most obstacles pass by themselves, and the box is not ready until they have. But a
+// group that lacks a majority needs other boxes to start, and a script that starts them one at a time must not wait for
+// this one.
 
 import type { AgentReport } from "../../core/host/findings.ts";
 import type { InstanceStatus } from "../../core/host/handlers/instance.ts";
@@ -13,13 +14,13 @@ import { titled, type Words } from "../status_report.ts";
 export interface AgentCondition extends AgentReport {
   readonly agent: AgentId;
   readonly life: InstanceStatus;
-  /** Why it has failed. */
+  /** Why the agent has failed. */
   readonly failure?: string | undefined;
 }
 
 /** What a box waits for, in words. */
 export interface Readiness {
-  /** While there is any of this, the box is not ready. */
+  /** What the box waits for. It is ready only when this is empty. */
   readonly awaits: Words[];
   /** The agents and composites that cannot serve until other boxes are up. */
   readonly lacks: string[];
@@ -56,7 +57,7 @@ export function readinessOf(
     const what = lacksMajority(members) ? "a majority of its group" : needs;
     const description = [titled(agent), what === undefined ? "" : ` (it needs ${what})`];
     if (life === "failed") {
-      // Or an upgrade would go on to the next box with code that fails.
+      // A failed agent keeps the box unready, or an upgrade would go on to the next box with code that fails.
       awaits.push(
         ["a restart, since ", titled(agent), ` has failed${failure ? `: ${failure}` : ""}`],
       );

@@ -1,5 +1,5 @@
-// What a box does for an operator, such as a backup or a compaction. A client asks for one service by a flag in its hello,
-// and all its mail then goes to its session.
+// The services that a box offers to operators, such as a backup or a compaction. A client asks for one service by a
+// flag in its hello, and all its mail then goes to its session.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -12,7 +12,7 @@ import type { Clock } from "../../transport/clock.ts";
 
 /** The parts of a box that operators work on. */
 export interface OperatedBox {
-  /** With the grid that the box runs at the time of the call. */
+  /** The box's options, with the grid that it runs at the time of the call. */
   readonly options: () => BoxOptions;
   readonly host: Host;
   readonly driver: () => Driver;
@@ -21,7 +21,7 @@ export interface OperatedBox {
 
 export interface OperatorSession {
   hear(message: AnyMessage): void;
-  /** The client has left, or the box ends. */
+  /** Called when the client leaves, or the box ends. */
   close(): void;
 }
 
@@ -43,7 +43,7 @@ export function openSession(
   }
 }
 
-/** Why the data of a box may be on their way to other files, and fit no grid file; undefined if they are at rest. */
+/** Why a box's data may be moving to other files, and so match no grid file; undefined if they are at rest. */
 export function validateSettled(stageDriver: StageDriver | undefined): string | undefined {
   if (stageDriver?.standsBy) return "it stands by, and is not a part of the grid yet";
   if (!stageDriver?.isChanging) return undefined;

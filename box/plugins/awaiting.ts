@@ -7,7 +7,10 @@ import { hasBegun, type RunningModule } from "./module_exports.ts";
 /** The modules that wait, each after its imports, and the function that runs each. */
 const waiting = new Map<readonly RunningModule[], () => void>();
 
-/** The modules that `importer` must wait for because of one import. A circle that it is no part of counts as a whole. */
+/**
+ * The modules that `importer` must wait for because of one import. An import cycle that it is no part of counts as a
+ * whole.
+ */
 export function awaitedFor(importer: RunningModule, imported: RunningModule): RunningModule[] {
   const circle = new Set([imported]);
   for (const each of circle) for (const other of each.importers) circle.add(other);

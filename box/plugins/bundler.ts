@@ -35,7 +35,7 @@ const staticRequire = /\bovid\$require(?=\("([^"]*)"\))/g;
 const compiled = new WeakMap<PluginBuild, Map<string, string>>();
 
 /**
- * A script for a bundle, which takes over its source map, and follows what it requires.
+ * Loads a script for the bundler, which takes over its source map, and follows what it requires.
  *
  * @param hasPlace Whether it gets its own `import.meta` and the variables of CommonJS.
  */
@@ -102,7 +102,7 @@ function inOwnText(place: Location, text: string): Location {
 export type Platform = "node" | "browser";
 
 /**
- * What an import that the bundler has met means.
+ * Resolves an import for the bundler.
  *
  * @throws {Error} that says what is missing.
  */
@@ -133,7 +133,7 @@ export function leftOut({ kind }: OnResolveArgs, path: string): OnResolveResult 
   return kind === "require-call" ? { path, namespace: "required" } : { path, external: true };
 }
 
-/** Teaches the bundler the modules that the answers above name. Call it first. */
+/** Registers the loaders for the namespaces that the answers above use. Call it first. */
 export function loadModules(build: PluginBuild): void {
   const all = /.*/;
   const texts = compiled.getOrInsert(build, new Map());

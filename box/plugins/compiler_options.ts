@@ -15,7 +15,10 @@ export function isTypeScript(file: string): boolean {
 /** Matches each class, and few other texts. */
 export const classSign = /\bclass\b\s*(?:[\w$]+\s*)?(?:[{</]|extends\b|implements\b)/;
 
-/** @throws {TsconfigError} if the file needs a tsconfig.json that cannot be read. */
+/**
+ * The compiler options that apply to a file.
+ * @throws {TsconfigError} if the file needs a tsconfig.json that cannot be read.
+ */
 export function optionsOf(file: string, text: string, projects: Projects): FileOptions {
   const hasJsx = /\.[jt]sx$/.test(file);
   const hasClass = isTypeScript(file) && classSign.test(text);
@@ -36,7 +39,7 @@ function assignsFields({ useDefineForClassFields, target }: JsonFields): boolean
   return /^es(?:[356]|201\d|202[01])$/i.test(String(target));
 }
 
-/** A file's own comment goes before its project's options. */
+/** The JSX options of a file. Its own pragma overrides its project's options. */
 function jsxOptions(text: string, options: JsonFields): JsonFields {
   const { jsx, jsxFactory, jsxFragmentFactory, jsxImportSource } = options;
   if (/[*/]\s*@jsx\s/.test(text)) return {};

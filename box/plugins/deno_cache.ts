@@ -11,16 +11,16 @@ import { userCacheFolder } from "../system.ts";
 
 /** A package and a module of it, as an import names them. */
 export interface PackageRequest {
-  /** Undefined for a bare name. */
+  /** The registry that the specifier names; undefined for a bare name. */
   readonly registry: "npm" | "jsr" | undefined;
   readonly name: string;
-  /** The versions that will do; `*` for any. */
+  /** The range of acceptable versions; `*` for any. */
   readonly range: string;
   /** Empty, or a path such as `/mini`. */
   readonly subpath: string;
 }
 
-/** Takes apart `valibot`, `@scope/name/sub` or `npm:zod@^4/mini`; undefined if it names no package. */
+/** Parses `valibot`, `@scope/name/sub` or `npm:zod@^4/mini`; undefined if it names no package. */
 export function parseRequest(specifier: string): PackageRequest | undefined {
   const found = /^(?:(npm|jsr):\/?)?((?:@[\w.~-]+\/)?[\w~-][\w.~-]*)(?:@([^/]+))?(\/.*)?$/
     .exec(specifier);
@@ -76,7 +76,7 @@ function withoutPeers(version: string): string {
 
 /** The folder of an npm package in the cache, from whichever registry it came. */
 export function cachedPackage(name: string, version: string): string | undefined {
-  // They come from a lock file, which may be a stranger's.
+  // The name and version come from a lock file, which may be untrusted.
   if (parseRequest(name)?.name !== name || !/^\d[\w.+-]*$/.test(version)) return undefined;
   const folder = join(cacheFolder(), "npm");
   return namesIn(folder).map((registry) => join(folder, registry, name, version)).find(isFolder);

@@ -21,7 +21,8 @@ export const entryPoints: ReadonlyMap<string, readonly string[]> = new Map(
 const reexport = /^\s*export\s*\{([^}]*)\}\s*from\s*["'](ovid[\w/]*)["']/gm;
 
 /**
- * esbuild takes a name that a file re-exports for a type if it does not exist. Ovid's types all begin with a capital.
+ * Checks a file's re-exports from Ovid, since esbuild takes a missing name for a type. Ovid's types all begin with a
+ * capital.
  *
  * @param modules The names that the entry points have.
  * @throws {SyntaxError} if the file re-exports a value that its entry point lacks.

@@ -14,7 +14,7 @@ export type Esbuild = typeof import("esbuild");
 let uses: Promise<unknown> = Promise.resolve();
 /** How many callers of {@linkcode keepEsbuild} still need its process. */
 let keepers = 0;
-/** The processes that were started during its uses, each with the promise of its end. */
+/** The child processes that were started while esbuild was in use, each with the promise of its end. */
 const children = new Map<ChildProcess, Promise<unknown>>();
 
 function noteChild(message: unknown): void {
@@ -42,7 +42,9 @@ export function withEsbuild<T>(use: (esbuild: Esbuild) => Promise<T>): Promise<T
   return result;
 }
 
-/** esbuild's own `stop` returns before its process has ended, which a test runner would report as a leak. */
+/**
+ * Stops esbuild and waits for its process. Its own `stop` returns earlier, which a test runner would report as a leak.
+ */
 async function stop(esbuild: Esbuild): Promise<void> {
   await esbuild.stop();
   for (const [child, closed] of children) {

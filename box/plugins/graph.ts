@@ -8,16 +8,16 @@ import { BundleError } from "./load_error.ts";
 import { isScript } from "./own_files.ts";
 import { isRemote, type Resolved, Resolver } from "./resolver.ts";
 
-/** Who imports what. */
+/** The modules of a program, and their imports. */
 export interface ImportGraph {
   /** Each module, by its path or URL, and what its specifiers mean. The order depends only on the imports. */
   readonly modules: ReadonlyMap<string, ReadonlyMap<string, Resolved>>;
-  /** Knows where the modules were found. */
+  /** The resolver that found the modules. */
   readonly resolver: Resolver;
 }
 
 /**
- * The modules that `files` import, directly or not, by names that are written out.
+ * The modules that `files` import, directly or not, by literal specifiers.
  *
  * @throws {BundleError} if one is missing or does not compile.
  */
@@ -58,7 +58,7 @@ async function followImports(files: readonly string[], isWhole: boolean): Promis
         try {
           return follow(args);
         } catch (error) {
-          // What a package lacks here is optional, or it would not run here either.
+          // A package's missing import must be optional, or the package would not run here either.
           const isOptional = isWhole
             ? resolver.isPackaged(args.importer)
             : args.kind === "dynamic-import";

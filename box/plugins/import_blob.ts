@@ -1,5 +1,5 @@
 // Imports a module by its `blob:` URL. Deno refuses that to a module in node_modules, where the npm package is, so a
-// module without a place does it.
+// module without a file does it.
 
 const importer = "data:text/javascript,export default (url) => import(url)";
 

@@ -11,7 +11,7 @@ export interface RunningModule {
   readonly hasEsExports: boolean;
   /** Its re-exports that lead to no value, as those of types do. */
   readonly absent: Set<string>;
-  /** The modules that import it and that it imports in turn, while their own imports were still being loaded. */
+  /** The modules in an import cycle with this one, found while their own imports were still being loaded. */
   readonly importers: Set<RunningModule>;
   /** The modules that have `export *` of it, and whose names must follow when it gets more. */
   readonly reexporters: Set<RunningModule>;
@@ -30,11 +30,11 @@ export function loadedModule(exports: unknown, hasEsExports: boolean): RunningMo
   };
 }
 
-/** CommonJS may export any value. */
+/** A module's exports as an object. CommonJS may export any value. */
 const objectOf = (exports: unknown): object =>
   (typeof exports === "object" || typeof exports === "function") && exports || {};
 
-/** Compiled code takes `default` only from an object with `__esModule`. */
+/** A view of the exports with `__esModule`, since compiled code takes `default` only from such an object. */
 function viewOf(exports: object): object {
   const view = Object.defineProperty({}, "__esModule", { value: true });
   addNames(view, exports, Object.keys(exports));
@@ -51,7 +51,7 @@ function addNames(view: object, exports: object, names: readonly string[]): bool
   return added.length > 0;
 }
 
-/** What `import()` and `import * as` give. */
+/** The namespace object that `import()` and `import * as` give. */
 export function namespaceOf({ exports, hasEsExports }: RunningModule): object {
   if (hasEsExports) return objectOf(exports);
   const view = viewOf(objectOf(exports));
@@ -60,7 +60,9 @@ export function namespaceOf({ exports, hasEsExports }: RunningModule): object {
   return Object.setPrototypeOf(view, objectOf(exports));
 }
 
-/** In a circle, `export *` may come before a module has all its names. This passes on the others. */
+/**
+ * Passes a module's new names on to its re-exporters. In an import cycle, `export *` may run before it has them all.
+ */
 export function shareNames({ exports, reexporters }: RunningModule): void {
   const names = Object.keys(objectOf(exports)).filter((name) => name !== "default");
   for (const each of reexporters) {
@@ -86,7 +88,7 @@ export function checkNames(
   placeOf: (name: string) => string,
 ): void {
   if (kind === "star") module.reexporters.add(importer);
-  // In a circle, a module may not have all its names yet.
+  // In an import cycle, a module may not have all its names yet.
   if (![module, ...module.importers].every(hasBegun)) return;
   const isInCommonJs = (name: string) =>
     name === "default" || new RegExp(`\\bexports\\.${RegExp.escape(name)}\\s*=`).test(read());

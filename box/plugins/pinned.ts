@@ -6,14 +6,14 @@ import type { OwnFile } from "./own_files.ts";
 /** A module and the user's files that it imports, by their paths. */
 export type ModuleFiles = Map<string, OwnFile>;
 
-/** By the path of each module. */
+/** The pinned files of each module, by its path. */
 export type PinnedModules = ReadonlyMap<string, ModuleFiles>;
 
 // The runtime has one list of modules for the whole process, so this state is global too.
 let inherited: PinnedModules | undefined;
 let listener: ((module: string, files: ModuleFiles) => void) | undefined;
 
-/** Lets loaders take these modules in place of their files; with undefined, the files again. */
+/** Makes loaders use these modules in place of their files, or the files again if undefined. */
 export function loadFromPinned(modules: PinnedModules | undefined): void {
   inherited = modules;
 }

@@ -27,6 +27,6 @@ export interface Rewriter {
   wants(file: string): boolean;
   /** Returns undefined to leave the module as it is. */
   rewrite(script: Script): Rewritten | undefined;
-  /** Is told that a file runs as it is, with all that it imports. */
+  /** Called when a file, with all that it imports, runs without being rewritten. */
   skip(file: string, why: string): void;
 }

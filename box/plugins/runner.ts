@@ -60,12 +60,14 @@ export class Runner {
   readonly #runtime: Runtime;
   readonly #options: RunnerOptions;
   readonly #compiler: Compiler;
-  /** By real path. */
+  /** The modules, by real path. */
   readonly #modules = new Map<string, RunningModule>();
   /** What each `require` has found, by the file that calls it and the specifier. */
   readonly #required = new Map<string, RunningModule>();
   #resolver: Resolver;
-  /** Imports take turns until their modules have begun, so that a module that has not ended is always part of a circle. */
+  /**
+   * The queue of imports. They take turns until their modules have begun, so an unfinished module is always in a cycle.
+   */
   #turn: Promise<unknown> = Promise.resolve();
 
   constructor(runtime: Runtime, options: RunnerOptions = {}) {
@@ -144,7 +146,7 @@ export class Runner {
     return module;
   }
 
-  /** As in an ES module, the imports begin in their order, and the file's own code runs when all have ended. */
+  /** Runs a file. As in an ES module, its imports begin in order, and its own code runs when all have ended. */
   *#run(file: string, script: CompiledScript, module: OwnModule, isSync: boolean): Steps<void> {
     if (script.isAsync && isSync) throw new Error(cannotRequire(file));
     const { read, placeOf } = this.#resolver;
@@ -214,7 +216,10 @@ export class Runner {
     return URL.canParse(specifier) ? specifier : this.#runtime.urlOf(specifier);
   }
 
-  /** @throws {Error} with the place of the import, and the code that Node gives. */
+  /**
+   * Resolves a specifier.
+   * @throws {Error} with the place of the import, and the code that Node gives.
+   */
   #resolve(specifier: string, importer: string, how: "import" | "require"): Resolved {
     const resolver = this.#resolver;
     // `require` takes a path, and no URL.

@@ -1,5 +1,4 @@
-// What the runner needs of the runtime around it, and Deno's answers. Node's are in
-// tools/npm/node/user_modules.ts.
+// The runner's interface to the runtime, and its implementation for Deno. Node's is in tools/npm/node/user_modules.ts.
 
 import { join } from "@std/path";
 import { exists, textOf } from "../if_there.ts";
@@ -11,7 +10,7 @@ import { isOvids, type Resolver } from "./resolver.ts";
 import { withInlineMap } from "./rewriting.ts";
 
 export interface Runtime {
-  /** The syntax that it runs, as esbuild names it. */
+  /** The syntax that the runtime supports, as esbuild names it. */
   readonly target: string;
   /** The conditions besides `node` by which its own `import` chooses among a package's `exports`. */
   readonly conditions: readonly string[];

@@ -80,9 +80,9 @@ export class PluginSource {
     }).join("");
   }
 
-  /** Leaves out the frames by which Ovid has called the plugin: they are the same for every error. */
+  /** Drops the frames by which Ovid has called the plugin: they are the same for every error. */
   #withoutCallers(stack: string): string {
-    // Of the sources, or of the bundled program.
+    // The folder of Ovid's sources, or of the bundled program.
     const ovidFolder = decodeUrls(import.meta.url).replace(/(box\/plugins\/)?[^/]*$/, "");
     const isOvids = (line: string) =>
       /^\s+at /.test(line) && (decodeUrls(line).includes(ovidFolder) || !line.includes("file:")) &&
@@ -102,7 +102,7 @@ export class PluginSource {
   }
 }
 
-// Loaded at the first error: a box that loads Node's library at its start takes a fifth longer.
+// Loads Node's library at the first error, since loading it at the start would make that a fifth longer.
 function readMap(json: string): SourceMap {
   const { SourceMap } = globalThis.process.getBuiltinModule("node:module");
   return new SourceMap(JSON.parse(json));

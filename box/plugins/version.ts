@@ -2,7 +2,7 @@
 // without TypeScript's library for `AsyncDisposable`.
 
 /**
- * A module at one time.
+ * One version of a module.
  *
  * @internal
  */

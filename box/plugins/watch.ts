@@ -28,7 +28,7 @@ export interface PluginWatchOptions<T extends Version>
 
 /** Watches modules until the result is disposed. */
 export function watchModules<T extends Version>(options: PluginWatchOptions<T>): AsyncDisposable {
-  /** A version stays here also if it is refused: only a different one is worth another attempt. */
+  /** The latest version of each module, even a refused one: only a different version is worth another attempt. */
   const versions = new Map(options.modules);
   /** The last error of each module that cannot be read, so that it is reported only once. */
   const unread = new Map<string, { reason: string; inputs: readonly string[] }>();

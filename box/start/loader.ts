@@ -17,7 +17,7 @@ import { ConfinedFiles } from "./confined_files.ts";
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {
-  /** Its name. A sandbox needs this and the boxes to expand a composite. */
+  /** The agent's name. A sandbox needs this and the boxes to expand a composite. */
   readonly id?: AgentId;
   /** Its box. */
   readonly box?: BoxId | undefined;
@@ -33,7 +33,7 @@ export interface NamedType {
   readonly activities?: string | undefined;
 }
 
-/** What names the types: a grid, or a draft of one that still has errors. */
+/** The source of type names: a grid, or a draft of one that still has errors. */
 export interface TypeNames {
   /** The grid file, absolute. */
   readonly file: string;
@@ -59,8 +59,9 @@ export interface LoaderOptions extends LoadOptions {
    */
   readonly sandbox?: SandboxOptions & { readonly all: boolean } | "ignored" | undefined;
   /**
-   * Gets each type that only `sandbox.all` puts in a sandbox, and that imports parts of Ovid which sandboxes lack. It is
-   * then left out. By default it is an error. With this, such types are not meant to run, and may declare any device.
+   * Called with each type that only `sandbox.all` puts in a sandbox, and that imports parts of Ovid which sandboxes
+   * lack. The type is then skipped; by default it is an error. With this option, such types are not meant to run, and
+   * may declare any device.
    */
   readonly skip?: ((type: string) => void) | undefined;
   /**
@@ -71,8 +72,8 @@ export interface LoaderOptions extends LoadOptions {
    */
   readonly running?: ReadonlyMap<string, LoadedType> | undefined;
   /**
-   * Leaves other plugins out once a composite is found, since its agents may ask for a sandbox for their files. The
-   * caller expands it, and loads again.
+   * Skips other plugins once a composite is found, since its agents may ask for a sandbox for their files. The caller
+   * expands it, and loads again.
    *
    * @internal
    */
@@ -85,7 +86,7 @@ export interface LoadedType {
   readonly definition: AgentDefinition;
   /** The file it came from; undefined for a built-in. */
   readonly file: string | undefined;
-  /** Undefined for a built-in. */
+  /** The plugin that was run; undefined for a built-in. */
   readonly plugin?: LoadedPlugin;
   /** Present if it runs in sandboxes; the definition is then only a stand-in. */
   readonly sandboxed?: SandboxedType;

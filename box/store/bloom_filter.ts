@@ -1,4 +1,4 @@
-// A Bloom filter of texts. All bits of a text are in one word, so that a lookup reads only that word.
+// A Bloom filter of strings. All bits of a string are in one word, so that a lookup reads only that word.
 
 import { hashText } from "../../core/data/digest.ts";
 import { assert } from "../../core/error.ts";

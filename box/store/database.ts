@@ -94,7 +94,7 @@ export function readBatch(
         limit,
       )[0]?.[0],
     ));
-  // The first rows tell about how many fit, so that few sizes are read in vain.
+  // Estimate from the first rows how many fit, so that few sizes are read needlessly.
   const first = sizesOf(64);
   const fitting = Math.ceil(most.length * 64 / first.reduce((sum, size) => sum + size, 1));
   const limit = Math.min(most.rows, fitting);

@@ -85,8 +85,8 @@ const threadParts = {
 };
 
 /**
- * Sent to the thread as source code. The store must have its checksum tables, and the draft's file
- * must not exist.
+ * The rewrite thread's request handlers, sent to it as source code. The store must have its checksum tables, and the
+ * draft's file must not exist.
  */
 function serve(
   { tables, ...parts }: typeof threadParts & { readonly path: string; readonly draft: string },
@@ -213,7 +213,10 @@ function serve(
   return { answer };
 }
 
-/** @throws {Error} if the file was not replaced; with the code `store.corrupt` if it is damaged. */
+/**
+ * Rewrites a store's file, as described at the top of this file.
+ * @throws {Error} if the file was not replaced; with the code `store.corrupt` if it is damaged.
+ */
 export async function rewrite(
   store: RewrittenStore,
   { isViewed, withoutWriter }: StoreUsers,

@@ -1,6 +1,6 @@
-// A table without row ids is the cheaper one for short rows, so each table but `entity` begins as
-// one. But SQLite reads all of a long row there to compare its key, and gives it an overflow page
-// of its own. So a table gets row ids with its first long row. Queries are the same for both.
+// Chooses whether a table has row ids. One without them is cheaper for short rows, so each table but `entity` begins as
+// one. But SQLite reads all of a long row there to compare its key, and gives it an overflow page of its own. So a
+// table gets row ids with its first long row. Queries are the same for both.
 //
 // These functions are sent to threads as source code, so they call each other only through `parts`.
 

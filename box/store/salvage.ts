@@ -97,7 +97,7 @@ function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
   const { checksumOf } = parts.loadModules();
   const schema = [...pages.readTree(1)];
   const roots = new Map<unknown, number>(schema.map((row) => [row?.[1], Number(row?.[3])]));
-  // A guess holds only if all rows then agree.
+  // Guessed roots count only if all rows then agree.
   const isGuess = schema.includes(null) || parts.tables.some((table) => !roots.has(table));
   if (isGuess) parts.guessRoots(parts, pages, draft, roots);
   const tree = (name: string) => pages.readTree(roots.get(name) ?? 0);
@@ -220,7 +220,10 @@ async function copyInThread(
  */
 const spareBytes = 256 * 1024 * 1024;
 
-/** @throws {Error} with the reason, if the store cannot be salvaged. No draft is left then. */
+/**
+ * Writes the intact rows of a damaged store to its draft.
+ * @throws {Error} with the reason, if the store cannot be salvaged. No draft is left then.
+ */
 export async function draftSalvaged(
   { name, path, meta }: Pick<SalvageRequest, "path" | "meta"> & { readonly name: string },
   options: SalvageOptions,

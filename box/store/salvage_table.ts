@@ -8,7 +8,7 @@ import type { Table } from "../../core/store.ts";
 import type { RecoveredRow } from "./pages.ts";
 import type { Database } from "./database.ts";
 
-/** What {@linkcode judgeRows} needs beside a comparison. */
+/** The inputs of {@linkcode judgeRows} besides the comparison. */
 interface Evidence {
   /** Candidate rows, possibly stale or of another table. Only these checksums are needed. */
   candidates(checksums: readonly number[]): Iterable<RecoveredRow>;
@@ -21,7 +21,7 @@ interface TableSource extends Evidence {
   readonly table: Table;
   readonly rows: Iterable<RecoveredRow>;
   readonly checksums: Iterable<RecoveredRow>;
-  /** With row ids, `rows` are not in the order of their keys. */
+  /** Whether the table has row ids. If so, `rows` are not in key order. */
   readonly hasRowIds: boolean;
   /** SQLite's own index of the keys, which only a table with row ids has. */
   readonly keys: Iterable<RecoveredRow>;

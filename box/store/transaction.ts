@@ -10,7 +10,7 @@ import { deleteOldIndexRows, migrateIndexSlice } from "./legacy/format7_index.ts
 import { listParts } from "./lists/update.ts";
 import { rowIdParts } from "./row_ids.ts";
 
-/** All that a transaction needs besides the modules, so that a thread can be given it. */
+/** The functions that a transaction needs besides the modules, collected so that they can be sent to a thread. */
 export const commitParts = {
   ...listParts,
   ...rowIdParts,
@@ -53,7 +53,7 @@ function beginTransaction(
 ): StoreTransaction {
   const batchMin = { rows: 1024, length: 1_000_000 };
   const unwritten = new Map<Table, RowChange[]>();
-  // These tables wait for the commit. The tables of lists follow from them, and have other orders.
+  // These tables are written at the commit, since the list tables are derived from them, in other orders.
   const listSources: readonly Table[] = ["meta", "indexed"];
   const waiting = new Set(listSources);
   let batch = { rows: 0, length: 0 };

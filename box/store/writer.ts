@@ -54,7 +54,7 @@ type OnPart = (part: readonly RowChange[]) => void;
 /** The changes per message to the thread. Copying 1,024 blocks the box for about a millisecond. */
 export const partSizes = { hurried: 1024, paced: 128 };
 
-/** A part ends with the change at which its values have this many characters. */
+/** The most characters of values in a part. The change that reaches this length is its last. */
 const partLength = 1_000_000;
 
 /** How many parts may wait for the thread. Each is a copy of rows that the box holds anyway. */
@@ -99,7 +99,7 @@ interface Receiver {
   take(message: Message): void;
 }
 
-/** Sent as source code, so this must be self-contained. */
+/** Begins to receive a transaction. Sent to the thread as source code, so it must be self-contained. */
 function receiverOf(
   parts: typeof threadParts & SqliteModules,
   open: () => Database,

@@ -1,4 +1,4 @@
-// Recognises a `catch` that does without `flow.expect`, since it begins by throwing again what it
+// Recognises a `catch` that needs no `flow.expect`, since it begins by rethrowing what it
 // does not expect. It must name the classes that it expects, in one of two forms:
 //
 //   if (!(error instanceof StepFailedError)) throw error;
@@ -35,7 +35,7 @@ export class RethrowGuard {
     return statement?.type === "ThrowStatement" && this.#is(statement.argument, this.#error);
   }
 
-  /** Whether the block begins by throwing every bug again. */
+  /** Whether the `catch` block begins by rethrowing every bug. */
   passesBugs(): boolean {
     const [first] = this.#handler.body.body;
     return this.#flag !== undefined || this.rethrows(first) ||

@@ -1,5 +1,5 @@
-// One rule: a `try` that takes a step has a `catch` that begins with `flow.expect(error)`. That call
-// makes the run stuck after a bug, so it does not matter what the code would do next.
+// Checks that a `try` that takes a step has a `catch` that begins with `flow.expect(error)`. That call makes the run
+// stuck after a bug, so it does not matter what the code would do next.
 
 import type { CatchClause, TryStatement } from "@babel/types";
 import {

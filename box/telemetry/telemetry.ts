@@ -19,12 +19,12 @@ export interface BoxGauges {
 
 /** @internal */
 export interface MetricsExporter {
-  /** Messages of the types in these definitions keep their names. */
+  /** Declares the message types of these definitions, so that they are counted under their own names. */
   declare(definitions: Iterable<AgentDefinition>): void;
   countMessage(type: string): void;
   /** Makes the function that gets each duration of an agent's requests. */
   readonly forward: (kind: "duration" | "wait", agent: string) => (ms: number) => void;
-  /** Calls `read` at each export, until the result is called. That gives the samples of each counter and gauge. */
+  /** Calls `read` for the samples of all counters and gauges at each export, until the returned function is called. */
   observe(read: () => ReadonlyMap<string, readonly Sample[]>): () => void;
 }
 

@@ -20,11 +20,11 @@ import { agentIn } from "../../core/host/inner_view.ts";
 
 /** Which mail a tracer wants. A message must match every filter that is given. */
 export interface TraceFilter {
-  /** Sent or received by this agent. */
+  /** Matches mail sent or received by this agent. */
   readonly agent?: string;
-  /** Of this type. */
+  /** Matches mail of this type. */
   readonly type?: string;
-  /** With this in its JSON text. */
+  /** Matches mail with this in its JSON text. */
   readonly text?: string;
 }
 
@@ -37,17 +37,17 @@ export const tracersMax = 16;
 /** How much may wait for a tracer, in UTF-16 units. */
 export const traceQueueMax = 1 << 18;
 
-/** How many agents are looked at in a tick. */
+/** How many agents' states are checked in a tick. */
 const outlinesMax = 32;
 
-/** How much of a state a tracer gets. */
+/** The limits of the outline of a state that a tracer gets. */
 const outlineRoom = { depthMax: 6, entriesMax: 50, parts: 400 };
 
 /** What a tracer receives: one delivered message, or the number of messages it missed. */
 export type TraceMessage =
   | {
     readonly type: "trace";
-    /** When, in milliseconds since 1970. */
+    /** The time of delivery, in milliseconds since 1970. */
     readonly at: number;
     readonly from: string;
     readonly to: string;
@@ -56,7 +56,7 @@ export type TraceMessage =
     /** Its JSON text, as far as {@linkcode traceBodyMax}. */
     readonly body: string;
     readonly cut: boolean;
-    /** Unique in the grid. */
+    /** The message's id, unique in the grid. */
     readonly id: string;
     /** The `id` of the message whose handler has sent this one; absent if a timer, a device or a client has. */
     readonly cause?: string | undefined;
@@ -71,13 +71,13 @@ export type TraceMessage =
     readonly type: "trace_state";
     readonly agent: string;
     readonly state: string;
-    /** The same for its {@linkcode ownViewOf}, if it has one. */
+    /** The outline of the agent's {@linkcode ownViewOf}, if it has one. */
     readonly own?: string | undefined;
   };
 
 /**
- * Where the numbers of processes mean what they mean here. They are others on another machine, and in a container. Sending
- * a signal by a number from elsewhere would hit a stranger.
+ * Identifies this process's pid namespace. Pids mean other processes on another machine or in a container, so a signal
+ * to a pid from another namespace would hit an unrelated process.
  */
 export function processSpace(): string {
   const parts = [
@@ -113,7 +113,7 @@ interface Tracer {
    */
   readonly parts: boolean | undefined;
   readonly wantsStates: boolean;
-  /** Whether it has every state that the others have. */
+  /** Whether this tracer has been sent every state that the others have. */
   isUpToDate: boolean;
   missed: number;
   /** The type in its filter, until that has been looked up. */
@@ -157,7 +157,7 @@ export class Tracing {
     return undefined;
   }
 
-  /** Goes by another grid from now on. */
+  /** Switches to another grid. */
   follow(grid: Pick<Grid, "agents">): void {
     this.#options = { ...this.#options, grid };
     this.#whole = undefined;
@@ -192,7 +192,7 @@ export class Tracing {
     }
   }
 
-  /** The tracer goes on in any case, since a client may send a type that nothing declares. */
+  /** Warns a tracer whose filter has an undeclared type. It keeps tracing, since a client may send such a type. */
   #checkType(id: AgentId, tracer: Tracer): void {
     const { uncheckedType: type } = tracer;
     tracer.uncheckedType = undefined;
@@ -226,7 +226,7 @@ export class Tracing {
 
   #saw(envelope: Envelope, own: string): void {
     const { from, to, trace } = envelope;
-    // Their mail has whole grid files, which those who may only read need not know.
+    // The mail of config agents has whole grid files, which clients that may only read need not see.
     if (isConfigAgent(from) || isConfigAgent(to)) return;
     const whole = this.#whole ??= new WholeAgents(this.#options.grid?.agents.values() ?? []);
     let last: { readonly message: object; readonly body: string } | undefined;
@@ -261,7 +261,7 @@ export class Tracing {
     }
   }
 
-  // The count of missed messages is sent first, so that the trace stays in order.
+  // Whether a tracer's queue has room. If so, first sends its count of missed messages, to keep the trace in order.
   #hasRoom(id: AgentId, tracer: Tracer): boolean {
     if (this.#options.queued(id) > traceQueueMax) return false;
     if (tracer.missed > 0) {

@@ -20,7 +20,7 @@ import {
 } from "./protocol.ts";
 import { systemHas } from "../../system.ts";
 
-/** Attempts that share a process with no others. */
+/** A group of attempts that shares its process with no other attempts. */
 export interface Quarantine {
   readonly kind: "suspect" | "guilty";
 }
@@ -30,7 +30,7 @@ export interface AttemptJob {
   readonly request: AttemptRequest;
   readonly program: ActivityProgram;
   quarantine: Quarantine | undefined;
-  /** Whether a process has ended while it had an earlier start of this attempt. */
+  /** Whether an earlier start of this attempt was interrupted by the end of its process. */
   readonly wasInterrupted: boolean;
   /** Whether an earlier start went back to its host, since it had waited too long for a process. */
   readonly wasReturned: boolean;
@@ -40,7 +40,7 @@ export interface AttemptJob {
 
 /** Why a process has ended. */
 export interface ChildEnd {
-  /** Completes "the process ...". */
+  /** The reason, as a phrase that follows "the process". */
   readonly why: string;
   readonly wasBlocked?: boolean;
   readonly culprit?: AttemptJob;
@@ -48,7 +48,7 @@ export interface ChildEnd {
 
 export interface ChildOptions {
   readonly command: () => { readonly command: string; readonly args: readonly string[] };
-  /** A module has begun to listen for a signal. */
+  /** Called when a module begins to listen for a signal. */
   readonly listens: (signal: Deno.Signal) => void;
   readonly log: BoxLog;
   readonly quarantine: Quarantine | undefined;
@@ -70,21 +70,21 @@ const limits = {
   abandoned: 10_000,
   /** How long a process may take to exit. */
   exitMs: 1500,
-  /** How long its last reports may take. A program that it has started can keep the pipe open. */
+  /** How long to wait for the last reports of an ended process. A program that it started can keep the pipe open. */
   lastReportsMs: 100,
 } as const;
 
 export class ActivityChild {
   readonly quarantine: Quarantine | undefined;
-  /** The ids of the programs that it has loaded. */
+  /** The ids of the programs that the process has loaded. */
   readonly programs = new Set<number>();
   /** Whether its main thread has been stalled for a second or more. */
   isBlocked = false;
-  /** The runtime remembers a failed import, so such a process loads nothing more. */
+  /** Whether an import has failed. The runtime caches that failure, so the process loads nothing more. */
   hasFailedLoad = false;
-  /** For how many calls of `tick` it has been loading modules. */
+  /** How many seconds the process has been loading modules, counted by `tick`. */
   loadingSeconds = 0;
-  /** For how many calls of `tick` it has had nothing to do, and was not to be kept. */
+  /** How many seconds the process has been idle and not needed, counted by `tick`. */
   idleSeconds = 0;
   memoryBytes = 0;
   readonly send: (command: ParentMessage) => void;
@@ -96,9 +96,9 @@ export class ActivityChild {
   readonly #gone: Promise<void>;
   #tickets = 0;
   #epoch = 0;
-  /** In the present stall: the latest ticket that was seen to run, and the time that no job has been charged. */
+  /** The current stall: the last ticket that was seen running, and the time not yet charged to any job. */
   #stall = { ticket: 0, unclaimedMs: 0 };
-  /** Undefined until the first sample. */
+  /** How many seconds the watchdog has been silent; undefined until its first sample. */
   #silentSeconds: number | undefined;
   #end: ChildEnd | undefined;
 
@@ -129,7 +129,7 @@ export class ActivityChild {
     return this.programs.has(id) || this.#loads.has(id) || !this.hasFailedLoad;
   }
 
-  /** Whether it is blocked by an attempt of the same activity as `job`. */
+  /** Whether the process is blocked by an attempt of the same activity as `job`. */
   isBlockedByPeerOf({ program, request }: AttemptJob): boolean {
     const blocking = this.isBlocked ? this.#jobs.get(this.#stall.ticket) : undefined;
     return blocking?.program === program && blocking.request.start.name === request.start.name;
@@ -163,7 +163,7 @@ export class ActivityChild {
     this.send({ type: "abort", ticket, why });
   }
 
-  /** Call this once a second. */
+  /** Counts idle, loading and silent time, and kills a silent process. Call it once a second. */
   tick(isKept: boolean): void {
     const isIdle = !isKept && this.#jobs.size === 0 && this.#loads.size === 0;
     this.idleSeconds = isIdle ? this.idleSeconds + 1 : 0;
@@ -275,7 +275,7 @@ export class ActivityChild {
     const ms = this.#stall.unclaimedMs += sampleMs;
     const job = this.#jobs.get(ticket);
     if (job?.place !== undefined) {
-      // A loop of promises is seen only in some samples, and gets those between them too.
+      // A loop of promises shows in only some samples, so it is charged for the samples in between too.
       job.place.blockedMs += ms;
       this.#stall.unclaimedMs = 0;
       if (job.place.blockedMs < job.request.start.timeoutMs) return;

@@ -3,12 +3,12 @@
 
 import { unlessThrown } from "../../../core/error.ts";
 
-/** How much the activity processes may take together, of the memory that the box leaves. */
+/** The share of memory that all activity processes may use, of what the box leaves free. */
 const share = 0.8;
 
 const scoreMax = 1000;
 
-/** The memory of a process without the runtime's code, which all processes share. Only Linux tells. */
+/** The memory of a process without the runtime's code, which all processes share. Linux only. */
 export function privateBytesOf(pid: number | undefined): number | undefined {
   const status = unlessThrown(() => Deno.readTextFileSync(`/proc/${pid}/status`));
   return 1024 * Number(status?.match(/^RssAnon:\s*(\d+)/m)?.[1]) || undefined;
@@ -19,7 +19,7 @@ export function activityBytesMax(): number {
   return share * (limit - (privateBytesOf(Deno.pid) ?? Deno.memoryUsage().rss));
 }
 
-/** If memory runs out all the same, Linux kills this process, or a program that it has started, before the box. */
+/** Makes Linux kill this process, or a program that it has started, before the box if memory runs out. */
 export function raiseOomScore(pid: number | undefined): void {
   const path = `/proc/${pid}/oom_score_adj`;
   unlessThrown(() => {

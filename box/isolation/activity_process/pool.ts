@@ -22,19 +22,19 @@ import {
 import { activityBytesMax } from "./memory.ts";
 import type { ActivityProgram } from "./protocol.ts";
 
-/** By kind, so that guilty attempts cannot take the room of the others. */
+/** The most processes of each kind. The limits are separate, so that guilty attempts cannot crowd out the others. */
 const processesMax = { shared: 4, suspect: 8, guilty: 2 } as const;
 
-/** How long a shared process stays without work: a further one, and any on a box that leads no agent with activities. */
+/** How long an idle shared process is kept: an extra one, and any on a box that leads no agent with activities. */
 const idleSecondsMax = { further: 10, unneeded: 3 } as const;
 
-/** After how long a module that is still loading needs an operator. */
+/** How long a module may take to load before the status asks for an operator. */
 const loadingSecondsMax = 20;
 
 /** The longest wait before a program that has failed to load is tried again. */
 const retrySecondsMax = 16;
 
-/** How many guilty and interrupted activities are remembered, at least. */
+/** The minimum number of guilty and interrupted activities to remember. */
 const rememberedMax = 10_000;
 
 /** A job that has waited this long for a process goes back to its host, which may have been told to hold it. */
@@ -51,13 +51,13 @@ export class Pool {
   /** Whether the box leads an agent with activities. A box that is still starting may. */
   isNeeded: () => boolean = () => true;
   readonly #options: PoolOptions;
-  /** The oldest first. */
+  /** The processes, oldest first. */
   #children: ActivityChild[] = [];
   /** Processes that were told to exit. */
   readonly #closing = new Map<ActivityChild, Promise<void>>();
   /** The jobs that have no process yet. Their timeouts have not begun. */
   #waiting = new Set<AttemptJob>();
-  /** By activity id; the interrupted ones also by the number of the attempt. */
+  /** The guilty activities by id, and the interrupted ones by id and attempt number. */
   readonly #guilty = new RecentMap<string, true>(rememberedMax);
   readonly #interrupted = new RecentMap<string, Past>(rememberedMax);
   /** The programs that have failed to load, with the last wait and what is left of it. */
@@ -65,7 +65,7 @@ export class Pool {
     ActivityProgram,
     { readonly why: string; readonly seconds: number; secondsLeft: number }
   >();
-  /** By the file of its activities: the id of the program that was loaded last. */
+  /** The id of the program that was loaded last, for each activities file. */
   readonly #latest = new Map<string, number>();
   #timer: ClockTimer | undefined;
   #isClosed = false;
@@ -143,7 +143,7 @@ export class Pool {
       !alike.some((child) => child.isEnding);
   }
 
-  /** One activity must leave a shared process to the others. */
+  /** Whether the job's activity blocks too many shared processes. One must be left for other activities. */
   #blocksTooMany(job: AttemptJob): boolean {
     const blocked = this.#children.filter((child) =>
       !child.quarantine && child.isBlockedByPeerOf(job)
@@ -196,7 +196,7 @@ export class Pool {
     }, (error) => this.#onLoadFailure(program, error));
   }
 
-  /** Tries again to place the jobs that wait, after these older ones. */
+  /** Tries again to place the waiting jobs, with `older` ahead of them. */
   #placeAll(older: readonly AttemptJob[] = []): void {
     const jobs = [...older, ...this.#waiting];
     this.#waiting = new Set();
@@ -220,9 +220,9 @@ export class Pool {
   #onEnd(child: ActivityChild, end: ChildEnd, interrupted: readonly AttemptJob[]): void {
     if (this.#closing.delete(child)) return;
     this.#children = this.#children.filter((each) => each !== child);
-    // The failure of its first load says it all.
+    // The process has loaded nothing, and the failed load has already been reported.
     if (child.programs.size === 0) return this.#placeAll();
-    // The first time, a lone attempt may be the victim of an operator, or of what an earlier one has left behind.
+    // At its first interruption, a lone attempt may be the victim of an operator, or of an earlier attempt's leftovers.
     const culprit = interrupted.find((job) =>
       end.culprit
         ? job === end.culprit

@@ -1,4 +1,4 @@
-// What a box and its activity process say to each other. Each line is a JSON array of messages. The pipes are not the
+// The protocol between a box and its activity process. Each line is a JSON array of messages. The pipes are not the
 // standard ones, which belong to the activities and to the programs that they start.
 
 import type { AttemptOutcome } from "../../../core/activities/attempt_outcome.ts";
@@ -18,13 +18,13 @@ export const pipes = { commands: 3, reports: 4, samples: 5 } as const;
 export interface PinnedModule {
   readonly id: number;
   readonly file: string;
-  /** Each of its own files, with the file that each of its imports has meant. */
+  /** The module's own files, each with the files that its imports resolved to. */
   readonly files: readonly (readonly [path: string, text: string, imports: [string, string][]])[];
   /** The path and text of each package's package.json. Packages are not pinned, but a change is reported. */
   readonly manifests: readonly (readonly [string, string])[];
 }
 
-/** What the attempts of one agent need. Its plugin has the schemas of inputs, events and results. */
+/** The modules that the attempts of one agent need. Its plugin has the schemas of inputs, events and results. */
 export interface ActivityProgram {
   readonly id: number;
   readonly plugin: PinnedModule;
@@ -35,7 +35,9 @@ export interface ActivityProgram {
   readonly declared: readonly string[];
 }
 
-/** A ticket names an attempt within one process. Tickets rise from 1, and attempts begin in their order. */
+/**
+ * Starts an attempt. A ticket names an attempt within one process. Tickets rise from 1, and attempts begin in order.
+ */
 export type StartAttempt = {
   readonly type: "start";
   readonly ticket: number;
@@ -66,7 +68,7 @@ export type ChildMessage =
   /** The code has begun. Only for a start with `wantsStarted`. */
   | { readonly type: "started"; readonly ticket: number }
   | { readonly type: "end"; readonly ticket: number; readonly outcome: AttemptOutcome }
-  /** The code goes on, so an "end" may follow. */
+  /** The attempt has timed out. Its code keeps running, so an "end" may follow. */
   | { readonly type: "timeout"; readonly ticket: number }
   /** The attempt has not begun, since its epoch is over. */
   | { readonly type: "refused"; readonly ticket: number };
@@ -95,10 +97,10 @@ export function batching<T>(write: (line: string) => void): (message: T) => void
   };
 }
 
-/** Keeps a line of large inputs below the longest string. */
+/** The most messages in a line. It keeps a line of large inputs below the maximum length of a string. */
 const batchMax = 128;
 
-/** Returns a function that takes the bytes of a pipe. */
+/** Returns a function that decodes a pipe's bytes, and passes each message to `take`. */
 export function unbatching<T>(take: (message: T) => void): (bytes: Uint8Array) => void {
   const decoder = new LineDecoder(2 ** 30);
   return (bytes) => {

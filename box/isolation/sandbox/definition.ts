@@ -14,9 +14,7 @@ export const codeUrl = "sandbox:code";
 
 type Issues = SandboxShape["judged"][number];
 
-/**
- * Validates attrs by the sandbox's verdicts: `judged` has one for each of `known`, in order. It knows no other attrs.
- */
+/** A schema that looks up the sandbox's verdicts: `judged` has one for each of `known`. It refuses all other attrs. */
 export function judgedSchema(
   json: SandboxShape["attrs"],
   known: readonly Json[],

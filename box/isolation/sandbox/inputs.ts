@@ -14,7 +14,7 @@ const stepInputsMax = 256;
 export class SandboxInputs {
   readonly #callers: CallerQueues<MailInput>;
   readonly #others = new InputQueue<Input>();
-  /** The inputs that the last step had no time for. They can no longer expire, so they are kept few. */
+  /** The inputs that the last step had no time for. They can no longer expire, so their number is kept small. */
   #untaken: Input[] = [];
   /** The inputs of a step that has filled the memory. Each gets a step of its own, to find the cause. */
   #suspects: Input[] = [];
@@ -32,7 +32,7 @@ export class SandboxInputs {
     return this.#callers.size + this.#others.size + this.#untaken.length + this.#suspects.length;
   }
 
-  /** Returns false if the input is dropped. */
+  /** Queues an input. Returns false if it is dropped. */
   add(input: Input, isFromCaller: boolean, now: number): boolean {
     // A later copy shows that the sender still wants an answer.
     if (this.#isDropped(input)) this.#dropped = undefined;
@@ -57,8 +57,8 @@ export class SandboxInputs {
   }
 
   /**
-   * A step has filled the memory, and so has had no effect. Returns the input that is to blame, if that is known.
-   * Otherwise the inputs are tried again.
+   * Returns the input to blame, if known, for a step that filled the memory and so had no effect. Otherwise the inputs
+   * are tried again.
    *
    * @param hadOwnWork Whether the step has also run timers, or messages of the agent to itself.
    */
@@ -68,7 +68,7 @@ export class SandboxInputs {
     this.#suspects.push(...inputs);
   }
 
-  /** A request has reached a limit. Its sender has repeated it meanwhile, and each copy would do the same. */
+  /** Drops the queued copies of a request that has hit a limit, since each would hit it again. */
   dropCopiesOf(input: Input | undefined): void {
     this.#dropped = requestIn(input);
     this.#untaken = this.#untaken.filter((each) => !this.#isDropped(each));
@@ -79,7 +79,7 @@ export class SandboxInputs {
     return this.#dropped !== undefined && requestIn(input) === this.#dropped;
   }
 
-  /** The step has taken the first `taken` of its inputs. */
+  /** Notes that the step has handled the first `taken` of its inputs. */
   stepped(inputs: readonly Input[], taken: number): void {
     this.#untaken = inputs.slice(taken);
     this.#stepInputs = Math.min(stepInputsMax, 2 * Math.max(1, taken));

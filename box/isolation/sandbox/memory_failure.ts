@@ -1,5 +1,5 @@
-// What the sender of a message is told if the message has filled a sandbox's memory. The host in the
-// sandbox has died with the step, so the box answers in its place, as that host does after a throw.
+// The answer to a message that has filled a sandbox's memory. The host in the sandbox has died with the step, so the
+// box answers in its place, as that host does after a throw.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { answerField, optionsOf, requestTagOf } from "../../../core/contract/tags.ts";

@@ -89,7 +89,7 @@ export class Sandbox {
     if (this.#death === undefined) {
       this.#death = new SandboxDeath(text, isOfMemory);
       this.#over.resolve();
-      // It may have ended already.
+      // The process may have ended already.
       unlessThrown(() => this.#child.kill("SIGKILL"));
     }
     this.#waiting?.reject(this.#death);

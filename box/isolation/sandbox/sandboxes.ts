@@ -81,7 +81,7 @@ export class Sandboxes implements Elsewhere {
     return [...this.#paused];
   }
 
-  /** Goes by another grid from now on; {@linkcode boot} starts its new agents. */
+  /** Switches to another grid; {@linkcode boot} starts its new agents. */
   follow(grid: Grid, types: BoxSandboxes["types"]): void {
     this.#options = { ...this.#options, grid, sandboxes: { ...this.#options.sandboxes, types } };
     this.#entries = entriesOf(this.#options);
@@ -91,9 +91,9 @@ export class Sandboxes implements Elsewhere {
     if (input.kind !== "mail") return this.#agents.get(agent)?.take(input);
     const { box, grid, isClient } = this.#options;
     const { from, message } = input.envelope;
-    // A sandbox takes each sender that it does not know for a client, also an agent with `boxes`.
+    // A sandbox takes any unknown sender for a client, even an agent with `boxes`, so the box checks here.
     if (needsControl(message.type) && !isClient(from)) return;
-    // A proxy speaks in its agent's name. Otherwise its answers would match no question.
+    // Mail from a proxy carries its agent's name. Otherwise its answers would match no question.
     const name = grid.agents.has(from) ? nameOfProxy(box, from) : undefined;
     const envelope = { ...input.envelope, from: name ?? from };
     this.#agents.get(agent)?.take({ ...input, envelope }, isCaller(from, this.#options));

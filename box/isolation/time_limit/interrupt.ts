@@ -19,7 +19,7 @@ const evaluateByInspector: Evaluate = (expression, timeout) => {
     session = new (process.getBuiltinModule("node:inspector").Session)();
     session.connect();
   }
-  // Only the reply is asynchronous.
+  // The evaluation is synchronous; only its reply is not.
   session.post("Runtime.evaluate", { expression, timeout }, () => {});
 };
 

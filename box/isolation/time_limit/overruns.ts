@@ -26,7 +26,7 @@ export type Overrun = {
   readonly spentMs?: number;
 };
 
-/** An overrun, and when this box has learned of it. */
+/** An overrun, and when this box learned of it. */
 type Known = { readonly overrun: Overrun; readonly at: number };
 
 /** How many overruns are remembered. Further ones push out the oldest. */
@@ -66,11 +66,11 @@ function repeats(call: Overrun, earlier: Overrun): boolean {
   return call.kind !== "message" || earlier.cause === "memory";
 }
 
-/** The overrun of pending work never expires, since an activity may take hours to run again. */
+/** Whether an overrun is of pending work. That never expires, since an activity may take hours to run again. */
 const isWork = ({ id, kind }: Overrun) => id !== undefined && kind !== "message";
 
 export class Overruns {
-  /** The oldest first. */
+  /** The overruns, oldest first. */
   #known: Known[] = [];
 
   add(overrun: Overrun, at: number): void {

@@ -7,7 +7,7 @@ import { Limiter, type LimiterRuntime } from "./limiter.ts";
 import type { Overrun } from "./overruns.ts";
 import type { Watchdog } from "./watchdog.ts";
 
-/** Makes the limiter for the box of this process, which `overruns` have restarted before. */
+/** Makes the limiter for the box of this process. `overruns` are those that have caused earlier restarts. */
 export function startLimiter(
   watchdog: Watchdog,
   overruns: readonly Overrun[],

@@ -20,30 +20,33 @@ type Command = { readonly command: string; readonly args: readonly string[] };
 
 /** How the process is replaced. */
 interface RestartOptions {
-  /** `self` starts the program while its executable has the `ctime` `changedAt`, and `unpacked` after that. */
+  /**
+   * The command that starts the program: `self` while its executable's `ctime` is `changedAt`, and `unpacked` after
+   * that.
+   */
   readonly program: { self: Command; changedAt: number | undefined; unpacked: Command };
   /** The variables that give the new process all reports as JSON, and the path of `file`. */
   readonly variables: { readonly reports: string; readonly file: string };
   /** The reports of earlier restarts. */
   readonly reports: readonly object[];
-  /** Gets the value of {@linkcode Watchdog.passOn}, in V8's serialization. */
+  /** The file for the value of {@linkcode Watchdog.passOn}, in V8's serialization. */
   readonly file: string;
 }
 
 interface WatchdogOptions {
   /** The exit code after a call has passed its limit. */
   readonly exitCode: number;
-  /** Replaces the process instead, and also if the heap becomes full during a call. */
+  /** If set, the process is replaced instead of ended, also when the heap fills during a call. */
   readonly restart?: RestartOptions;
-  /** After how long a call is named, if that is before its limit. */
+  /** How long a call may run before a warning names it. */
   readonly warningMs?: number;
   /** The exit codes for signals, if the process listens for them. During a call, the second thread ends it. */
   readonly signalCodes?: { readonly SIGINT: number; readonly SIGTERM: number };
 }
 
 /**
- * The places of the shared words. `subject` is 0 between calls, `id` is 0 without an id, and
- * `keyLength` is -1 without a key. The second thread writes that call `seen` has run for `seenMs`.
+ * The indexes of the shared words. `subject` is 0 between calls, `id` is 0 without an id, and `keyLength` is -1 without
+ * a key. The second thread writes that call `seen` has run for `seenMs`.
  */
 const at = {
   subject: 0,
@@ -95,7 +98,7 @@ export class Watchdog {
     return ++this.#subjects;
   }
 
-  /** A call begins. Returns the subject of the call around it, for {@linkcode end}. */
+  /** Marks the start of a call. Returns the subject of the enclosing call, for {@linkcode end}. */
   begin(subject: number, key?: string, id = 0): number {
     const shared = this.#shared;
     const outer = shared[at.subject] ?? 0;
@@ -113,7 +116,7 @@ export class Watchdog {
     return outer;
   }
 
-  /** The call has ended. Returns at most how long it has run, or 0, without reading a clock. */
+  /** Marks the end of a call. Returns an upper bound of its duration, or 0, without reading a clock. */
   end(outer = 0): number {
     const shared = this.#shared;
     shared[at.subject] = outer;
@@ -128,7 +131,7 @@ interface ThreadInput extends WatchdogOptions {
   readonly state: object | undefined;
 }
 
-/** Runs in the second thread, and so uses nothing outside of itself. */
+/** The watchdog's loop. It runs in the second thread, and so uses nothing outside of itself. */
 function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInput): void {
   const { shared, at, outOfSpaceCodes, signalCodes, exitCode, restart, warningMs = Infinity } =
     input;
@@ -156,7 +159,7 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
     return (user + system) / 1000;
   }
 
-  /** Whether the first thread waits of its own accord, and not for a processor or a disk. Only Linux tells. */
+  /** Whether the main thread is asleep, as opposed to waiting for a processor or a disk. Linux only. */
   function isAsleep(): boolean {
     const status = attempt(() => Deno.readTextFileSync("/proc/self/status"));
     return status?.includes("\nState:\tS") ?? false;
@@ -170,8 +173,8 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
   }
 
   /**
-   * The process keeps its id, and so needs no supervisor. Returns only if that is not possible: "full"
-   * if no disk has room for the state.
+   * Restarts the process in place, so that it keeps its id and needs no supervisor. Returns only on failure: "full" if
+   * no disk has room for the state.
    */
   function restartAfter({ report }: Subject, cause?: "memory"): "full" | undefined {
     if (restart === undefined) return;

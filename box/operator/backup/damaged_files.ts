@@ -19,7 +19,7 @@ export class DamagedFiles {
     this.#replace = replace;
   }
 
-  /** Returns the error for the backup. */
+  /** Records a damaged file, and returns the error for the backup. */
   add(name: string, why: string): OvidError {
     const message = `its file ${name} is damaged (${why}), and a new snapshot has to replace it`;
     const error = this.#errors.getOrInsert(name, new OvidError("journal.corrupt", message));

@@ -1,6 +1,6 @@
-// Reads what is sound of a slice that has damage, while the store is in use. A table and its checksum table are read apart,
-// since one of them is enough to know the keys. The rows are judged as in a salvage, and those that SQLite cannot reach
-// are taken from the file's pages. Any row that may exist and cannot be proven is marked as lost.
+// Reads the intact rows of a damaged slice, while the store is in use. A table and its checksum table are read
+// separately, since one of them is enough to know the keys. The rows are judged as in a salvage, and those that SQLite
+// cannot reach are taken from the file's pages. Any row that may exist and cannot be proven is marked as lost.
 
 import { isDerived } from "../../../core/host/store/lost_rows.ts";
 import { metaKey } from "../../../core/host/store/meta.ts";
@@ -15,13 +15,13 @@ import type { SqliteReader } from "../../store/sqlite.ts";
 import type { Cursor } from "./protocol.ts";
 import { type KeyPage, type Slice, sliceMax, sliceOf } from "./scan.ts";
 
-/** The sizes of the pages that are tried. A long one may meet damage in both B-trees, at different keys. */
+/** The numbers of keys that are tried for a page. A long page may meet damage in both B-trees, at different keys. */
 const pageSizes = [256, 8];
 
 /** How many pages of the file one slice adds to a {@linkcode RowFinder}. */
 const indexedPagesMax = 256;
 
-/** Page 1 has only the schema. */
+/** The first page with rows. Page 1 has only the schema. */
 const firstRowPage = 2;
 
 /**
@@ -47,19 +47,21 @@ export class RowFinder {
     return (found as { length: number } | undefined)?.length ?? 0;
   }
 
-  /** Yields the rows of the pages that have these checksums. Returns false if some may lack, and it must be called again. */
+  /**
+   * Yields the rows of the pages that have these checksums. Returns false if some may be missing: call it again then.
+   */
   *find(checksums: readonly number[]): Generator<RecoveredRow, boolean> {
     if (this.#indexMore()) return false;
     const sql = `select distinct page from place where sum in (${checksums})`;
     const places = this.#places.prepare(sql).all() as { page: number }[];
     for (const { page } of places) yield* this.#pages.rowsOn(page);
     if (this.#pages.confirmBadPages()) return true;
-    // The page that has failed only for a while may have a part of any row.
+    // A page that failed only temporarily may hold part of any row, so index the file again.
     this.#next = firstRowPage;
     return false;
   }
 
-  /** Returns false if all pages are indexed already. */
+  /** Indexes the next pages. Returns false if all are indexed already. */
   #indexMore(): boolean {
     if (this.#next > this.#pages.count) return false;
     const insert = this.#places.prepare("insert or ignore into place values (?, ?, ?)");
@@ -77,7 +79,7 @@ export class RowFinder {
 }
 
 /**
- * While the finder indexes the file, the slice is empty, and the cursor stays.
+ * Reads a slice of a damaged store. While the finder indexes the file, the slice is empty, and the cursor stays.
  *
  * @throws {OvidError} `store.corrupt` if the metadata are lost, or the keys of the lost rows are unknown.
  */

@@ -22,7 +22,9 @@ export class JournalHold<T> {
     this.#sample = sample;
   }
 
-  /** Resolves once the writes have stopped. They go on when all holders have released it, which may be before that. */
+  /**
+   * Resolves once the writes have stopped. They resume when all holders have released the hold, which may be earlier.
+   */
   acquire(holder: object): Promise<FrozenJournal<T>> {
     if (this.#current === undefined) {
       const held = Promise.withResolvers<FrozenJournal<T>>();

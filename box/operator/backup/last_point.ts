@@ -8,7 +8,7 @@ import type { Clock } from "../../../transport/clock.ts";
 import { checkedBody, jsonIfAny, withHeader } from "../../journal/checked_file.ts";
 import { draftOf } from "../../journal/replace_file.ts";
 
-/** The least time between two writes of the file. After a crash, a box has forgotten the points of that time. */
+/** The least time between two writes of the file. A crash loses the points since the last write. */
 export const saveEveryMs = 30_000;
 
 /** How long a box that stops waits for the file. */
@@ -25,7 +25,7 @@ export interface PointAge {
 export class LastPoint {
   readonly #path: string | undefined;
   readonly #clock: Clock;
-  /** `at` is monotonic time, and negative for a point from before the process began. */
+  /** The last point. `at` is monotonic time, and negative for a point from before the process began. */
   #point: { readonly at: number; readonly everyMs: number | undefined } | undefined;
   #isSaved = true;
   #nextSaveAt = 0;
@@ -45,7 +45,7 @@ export class LastPoint {
     };
   }
 
-  /** Undefined if the box knows of no backup. */
+  /** The age of the last point; undefined if the box knows of no backup. */
   get age(): PointAge | undefined {
     if (this.#point === undefined) return undefined;
     const { at, everyMs } = this.#point;

@@ -11,7 +11,7 @@ import { z } from "zod";
 import { tables } from "../../../core/store.ts";
 import { storePattern } from "../../store/folder.ts";
 
-/** In base64, a part must fit in one line. */
+/** The most bytes in a part of a result. In base64, a part must fit in one line. */
 export const partBytes = 512 * 1024;
 
 /** How long a box holds its writes at most. */
@@ -26,9 +26,9 @@ function makeDescriptionSchema() {
   return z.object({
     grid: z.object({ id: name, foundedAt: z.number(), aliases: z.array(name).readonly() })
       .optional(),
-    /** The name of the restore that its data come from; empty for none. */
+    /** The name of the restore that the box's data come from; empty for none. */
     origin: name,
-    /** Its last start on an empty disk, with the agents that began without data. Null if it knows of none. */
+    /** The box's last start on an empty disk, with the agents that began without data. Null if it knows of none. */
     emptyStart: z.object({
       id: name,
       at: z.number(),
@@ -36,11 +36,11 @@ function makeDescriptionSchema() {
       /** Empty. A backup of 0.7.0 refuses a description without it, as during a rolling upgrade. */
       founders: z.array(name).optional(),
     }).nullable(),
-    /** The box's agents whose data went with an earlier disk, until an operator accepts that. */
+    /** The box's agents whose data were lost with an earlier disk, until an operator accepts that. */
     lost: z.array(name),
     /** The box's agents that have nothing to lose with the disk. */
     stateless: z.array(name),
-    /** The number of the version of the grid that it runs. */
+    /** The number of the grid version that the box runs. */
     version: count,
     stage: z.enum(["running", "changing", "outside"]),
     /** All boxes of the grid, each with the agents whose data no other box has. */
@@ -53,19 +53,19 @@ function makeDescriptionSchema() {
       epoch: count,
       members: z.array(name),
       leads: z.boolean(),
-      /** Whether its store follows its log. Single rows of it may be damaged all the same. */
+      /** Whether the replica's store follows its log. Single rows may be damaged all the same. */
       isSound: z.boolean(),
       /** Where its log begins, and the position of its checkpoint. */
       base: count,
       checkpoint: count,
     })),
-    /** The stores that its snapshot names. The grid may no longer have their agents. */
+    /** The stores that the box's snapshot names. The grid may no longer have their agents. */
     stores: z.array(z.object({
       name: name.regex(storePattern),
       agent: name.optional(),
-      /** What its replica has found wrong with it. */
+      /** The damage that the store's replica has found. */
       damage: name.optional(),
-      /** Whether that fault is its machine's, so that the store may be sound. */
+      /** Whether the fault lies with the machine, so that the store itself may be sound. */
       isUnavailable: z.boolean(),
       end: z.object({ log: name, at: count }).optional(),
     })),
@@ -110,11 +110,11 @@ export function makeCallSchemas() {
       }),
       z.object({ found: part.extend({ bytes: count }).optional() }),
     ],
-    /** The result is empty if the log no longer has them. */
+    /** Reads a store's transactions. The result is empty if the log no longer has them. */
     changes: [z.object({ store: name, reader: name, from: position, to: count }), part.partial()],
     /**
-     * `leftOut` says what is wrong with the small files that it does not offer. The only box of a cut waits for no other:
-     * with `isAlone` it writes again at once, and `heldAt` is its time of day during the hold.
+     * `leftOut` describes the damaged small files that the box does not offer. The only box of a cut waits for no
+     * other: with `isAlone` it resumes writing at once, and `heldAt` is its time of day during the hold.
      */
     hold: [
       z.object({ ms: count.max(holdMsMax), isAlone: z.boolean().optional() }),
@@ -127,7 +127,10 @@ export function makeCallSchemas() {
     /** Releases the hold on the journal. Fails if the hold has already ended. */
     release: [nothing, nothing],
     read: [z.object({ file: name, at: count }), part],
-    /** Tells the box that a file is damaged. It fails, as each hold does until a snapshot has replaced that file. */
+    /**
+     * Tells the box that a file is damaged. The call fails, and so does each hold until a snapshot has replaced that
+     * file.
+     */
     reject: [z.object({ file: name.regex(filePattern), why: name }), nothing],
     /** The CRC-32 of the first bytes of a file. */
     checksum: [z.object({ file: name, bytes: count }), z.object({ checksum: count })],
@@ -150,5 +153,5 @@ export type CallResultOf<Name extends CallName> = z.infer<CallSchemas[Name][1]>;
 /** What a box knows of its grid, and has on its disk. */
 export type Description = CallResultOf<"describe">;
 
-/** Where a scan goes on. */
+/** The position at which a scan continues. */
 export type Cursor = InputOf<"scan">["cursor"];

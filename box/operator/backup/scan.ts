@@ -30,7 +30,10 @@ export interface KeyPage {
   readonly last: string | undefined;
 }
 
-/** @throws {OvidError} `store.corrupt` */
+/**
+ * Reads the slice of a store that begins at a cursor.
+ * @throws {OvidError} `store.corrupt`
+ */
 export function scanSlice(store: StoreReader, { table, from }: Cursor): Slice {
   const rows = store.rows(table, from, sliceMax);
   const last = rows.at(-1)?.[0];
@@ -53,7 +56,7 @@ export function sliceOf(
   return { lines, next: cursorAfter(table, last) };
 }
 
-/** Where a scan goes on after the key `last`, or without it after the whole table. */
+/** The cursor after the key `last`, or after the whole table if `last` is undefined. */
 function cursorAfter(table: Table, last: string | undefined): Cursor | undefined {
   if (last !== undefined) return { table, from: keyAfter(last) };
   const later = tables[tables.indexOf(table) + 1];
@@ -77,7 +80,7 @@ export function withMoment<T>(
   return [result, before === after ? before : undefined];
 }
 
-/** The value of a row that another replica cannot read, if it is certainly the one that this other replica has had. */
+/** The value of a row that another replica cannot read, if it certainly equals the value that replica had. */
 export function lendRow(
   store: Store,
   { table, key, checksum, moment }: InputOf<"row">,

@@ -31,12 +31,12 @@ import { describeBox, type DurableBox } from "./description.ts";
  */
 const unreadMsMax = 60_000;
 
-/** A scan has to wait, since the salvage of its store may save more than it could read. */
+/** Thrown when a scan must wait, since the salvage of its store may save more than the scan could read. */
 export class Salvaging extends Error {}
 
 /** What the sessions of a box share. */
 export interface BackupSource extends DurableBox {
-  /** Tells this start of the box from all others. */
+  /** An id that distinguishes this start of the box from all others. */
   readonly start: string;
   readonly hold: JournalHold<Description["replicas"]>;
   readonly lastPoint: Pick<LastPoint, "record">;
@@ -51,10 +51,10 @@ export type BackupHandlers = {
 
 export class BackupSession implements BackupHandlers {
   readonly #source: BackupSource;
-  /** For the files of the damaged stores that it scans. */
+  /** A row finder for the file of each damaged store that the session scans. */
   readonly #finders = new Map<Deno.FsFile, RowFinder>();
   #scanned: Uint8Array = new Uint8Array();
-  /** Ends this session's part in the hold. */
+  /** The timer that ends this session's part in the hold. */
   #holding: ClockTimer | undefined;
   #cut: { files: OpenFile[]; open: DisposableStack } | undefined;
   /** Closes the files of a cut that the backup has stopped reading. */

@@ -26,7 +26,7 @@ export interface CompactionJob extends OperatedBox {
 
 const pollMs = 50;
 
-/** About what one slice of a rewrite adds to the new file, with what it derives for the index. */
+/** Roughly the most bytes that one slice of a rewrite adds to the new file, including its index. */
 const sliceBytesMax = 6_000_000;
 
 /** How long agents may wait without progress. A replica keeps its log for a silent reader for 10 s. */
@@ -169,7 +169,7 @@ async function rewriteStore(
   );
 }
 
-/** The size of a new file is not known beforehand. So a rewrite gives up before the box would have to refuse data. */
+/** Aborts a rewrite before the box would have to refuse data, since the new file's size is not known beforehand. */
 async function requireFreeSpace(
   { options }: CompactionJob,
   folder: string,

@@ -25,14 +25,14 @@ export type ModuleBody =
   | AsyncGenerator<string, void, unknown>;
 
 export interface CompiledScript extends Omit<ModuleFunction, "code"> {
-  /** Takes the variables of CommonJS, `import.meta` and `import()`. */
+  /** Creates the module's generator function from the variables of CommonJS, `import.meta` and `import()`. */
   readonly instantiate: (...scope: unknown[]) => (this: unknown) => ModuleBody;
 }
 
-/** Undefined until esbuild has been loaded, which takes an asynchronous import. */
+/** esbuild's `transformSync`; undefined until esbuild has been loaded, which takes an asynchronous import. */
 let transformSync: Esbuild["transformSync"] | undefined;
 
-/** What esbuild has made of a file. An error is thrown only if the file is really imported. */
+/** esbuild's output for a file. An error is thrown only if the file is really imported. */
 type Compiled = readonly [file: string, result: TransformResult | Error];
 
 /** The results of {@linkcode compileAhead}, with which each compiler begins. */
@@ -121,7 +121,7 @@ export class Compiler {
         return evaluated(commonJsFunction(file, resolver.requireText(file)), urlOf(file));
       }
       const result = this.#results.get(file) ?? this.#transformNow(file, resolver);
-      // The file may be mended before it is imported again.
+      // The file may be fixed before it is imported again.
       this.#results.delete(file);
       if (result instanceof Error) throw result;
       return this.#finish(file, result, resolver, []);
@@ -157,7 +157,9 @@ export class Compiler {
   }
 }
 
-/** The rewriter gets empty lines in place of esbuild's own, whose functions are not the user's. */
+/**
+ * Applies a rewriter to esbuild's output. It gets empty lines in place of esbuild's own, which are not the user's code.
+ */
 function rewritten(
   file: string,
   { code, map }: Rewritten,

@@ -75,7 +75,7 @@ function resultOf(code: Node | null | undefined): Node | null | undefined {
   return returns.length === 1 ? returns[0]?.argument : undefined;
 }
 
-/** A standard decorator's second parameter is a context, and an experimental one's is a key. */
+/** The kind of a decorator. A standard one's second parameter is a context, and an experimental one's is a key. */
 function kindOf(code: Node | null | undefined): "standard" | "experimental" | undefined {
   const second = code && isFunction(code) ? code.params[1] : undefined;
   const annotation = second && "typeAnnotation" in second ? second.typeAnnotation : undefined;

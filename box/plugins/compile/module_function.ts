@@ -76,7 +76,7 @@ function importEdits(node: Node): Edit[] {
   return type === "text" || type === "bytes" ? [atStart(node.source, `ovid:${type}:`, 0, 1)] : [];
 }
 
-/** esbuild refuses a top-level `await` in CommonJS. So each becomes a marker, which {@linkcode withAwaits} undoes. */
+/** Replaces a top-level `await`, which esbuild refuses in CommonJS, by a marker that {@linkcode withAwaits} undoes. */
 function awaitEdits(node: Node, text: string): Edit[] {
   const lengthOf = (start: RegExp) => start.exec(text.slice(node.start ?? 0))?.[0].length;
   if (node.type === "AwaitExpression") {
@@ -96,13 +96,17 @@ function withAwaits(code: string): string {
     .replaceAll(/ovid\$using;(\s*)using\b/g, "$1await using");
 }
 
-/** Splits what esbuild has made into its own first lines, with the imports and exports, and the script's code. */
+/** Splits esbuild's output into its own first lines, with the imports and exports, and the script's code. */
 export function headAndBody(code: string): [head: string, body: string] {
   const end = code.indexOf("\n", code.indexOf(`require("${endOfImports}")`));
   return [code.slice(0, end), code.slice(end)];
 }
 
-/** @param code What esbuild has made of {@linkcode transformOf} for the script with this `text`. */
+/**
+ * The function of an ES module.
+ *
+ * @param code esbuild's output for {@linkcode transformOf} of the script with this `text`.
+ */
 export function esFunction(code: string, text: string): ModuleFunction {
   const [head, written] = headAndBody(code);
   const body = withAwaits(written);
@@ -132,7 +136,7 @@ export function esFunction(code: string, text: string): ModuleFunction {
   };
 }
 
-/** The script's declarations are in a function of their own, so that they may shadow the parameters. */
+/** Wraps a script in its module function. Its declarations get an inner function, so they may shadow the parameters. */
 function wrapped(code: string, kind: string, directive = ""): string {
   return `(function (${parameters}) { return ${kind} () { ${directive}${
     code.replace(/^#!/, "//")

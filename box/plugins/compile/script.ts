@@ -1,5 +1,4 @@
-// What esbuild gets for one script. The runner and the bundles both ask here, so that a file means
-// the same in each.
+// Prepares one script for esbuild. The runner and the bundler both use this, so that a file means the same in each.
 
 import type { Loader, TransformOptions } from "esbuild";
 import { type Resolver, urlOf } from "../resolver.ts";
@@ -19,7 +18,10 @@ export interface ScriptInput {
   readonly options: TransformOptions;
 }
 
-/** @throws {Error} if its tsconfig.json cannot be read, or contradicts its decorators. */
+/**
+ * The edits and options with which esbuild compiles a script.
+ * @throws {Error} if its tsconfig.json cannot be read, or contradicts its decorators.
+ */
 export function inputOf(
   file: string,
   text: string,

@@ -10,7 +10,7 @@ export type FunctionNode = ast.Function;
 export type CallNode = ast.CallExpression | ast.OptionalCallExpression | ast.NewExpression;
 
 /**
- * Parses a script in the language that its name tells, with either kind of decorators.
+ * Parses a script in the language that its file name implies, with either kind of decorators.
  *
  * @throws {SyntaxError} if the parser cannot recover from a mistake.
  */

@@ -30,7 +30,7 @@ export interface Surroundings extends Pick<IndexSource, "exact" | "locale"> {
   variablesIn(code: string): Readonly<Record<string, string>>;
 }
 
-/** The names of the language whose results may depend on the time zone or the locale. */
+/** Matches the built-ins whose results may depend on the time zone or the locale. */
 const localName =
   /\b(Date|Intl|\w*[lL]ocale\w*|to(Date|Time)?String|[gs]et(FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset))\b/;
 
@@ -45,11 +45,11 @@ function parseFunction(text: string): FunctionNode | undefined {
 
 export class Analysis {
   readonly #surroundings: Surroundings;
-  /** Undefined if a file cannot be parsed, and for a program, which may take minutes to parse. */
+  /** The parsed modules. Undefined if a file cannot be parsed, and for a program, which may take minutes to parse. */
   readonly #parsed: { readonly modules: Modules; readonly effects: LoadEffects } | undefined;
-  /** Whether the code may change the language's own objects when it loads. */
+  /** Whether the code may patch built-in objects when it loads. */
   readonly #mayPatch: boolean;
-  /** The names of the language that no variable of the user hides. */
+  /** The built-in names that no variable of the user shadows. */
   readonly #plainNames: ReadonlySet<string>;
   #whole: number | undefined;
 

@@ -15,10 +15,7 @@ import {
 import type { Module, ModuleCode, Modules, ModuleVariable, NameReferent } from "./modules.ts";
 import { isErased, type OuterName, outlineOf, withoutCasts } from "./outline.ts";
 
-/**
- * What an effect may change: the value of a variable, the state of packages, the language's own
- * objects, or any variable.
- */
+/** What an effect may change: the value of a variable, the state of packages, built-in objects, or any variable. */
 export type EffectTarget = ModuleVariable | "packages" | "globals" | "variables";
 
 export interface Effect extends ModuleCode {
@@ -48,7 +45,7 @@ export class LoadEffects {
   readonly #modules: Modules;
   readonly #uses = new Map<Node, readonly Use[]>();
   readonly #schemas = new Map<ModuleVariable, boolean>();
-  /** In the order of their modules. */
+  /** The effects, in the order of their modules. */
   readonly all: readonly Effect[];
 
   constructor(modules: Modules) {
@@ -121,7 +118,7 @@ export class LoadEffects {
     const referent = this.#modules.referentOf({ node, module });
     if (referent.kind !== "variable") return false;
     if (!this.#schemas.has(referent)) {
-      // Declarations may refer to each other in a circle.
+      // Declarations may refer to each other in a cycle.
       this.#schemas.set(referent, false);
       this.#schemas.set(
         referent,

@@ -1,4 +1,4 @@
-// Takes the function `index` apart, so that an edit of one field stops only the lists by that field.
+// Splits the function `index` by field, so that an edit of one field stops only the lists by that field.
 
 import type * as ast from "@babel/types";
 import { type FunctionNode, isMember, nameOf, type Node } from "../compile/syntax.ts";

@@ -24,7 +24,7 @@ export interface ModuleCode {
 export interface ModuleVariable {
   readonly kind: "variable";
   readonly name: string;
-  /** What gives it its value. TypeScript merges several declarations. */
+  /** The code that gives the variable its value. TypeScript merges several declarations. */
   readonly declarations: ModuleCode[];
   /** Whether it keeps the value of the node of its only declaration. */
   isConstant: boolean;
@@ -45,7 +45,7 @@ interface Link {
 
 export interface Module {
   readonly path: string;
-  /** Empty if the file is no script. */
+  /** The top-level statements; empty if the file is not a script. */
   readonly statements: readonly Node[];
   readonly outline: Outline;
   readonly variables: Map<string, ModuleVariable>;
@@ -60,7 +60,7 @@ const ovidMain = unlessThrown(() => fromFileUrl(new URL("../../../mod.ts", impor
 const backDoors = ["eval", "require", "module", "exports"];
 
 export class Modules {
-  /** The first module comes first. */
+  /** All modules, the entry module first. */
   readonly all: readonly Module[];
   readonly #files: ModuleFiles;
   readonly #byPath = new Map<string | undefined, Module>();

@@ -9,18 +9,18 @@ import { withoutCasts } from "./outline.ts";
 
 export interface OptionCode {
   readonly codes: readonly ModuleCode[];
-  /** The variables on the way. Other code may change their values. */
+  /** The variables that were followed to reach the option. Other code may change their values. */
   readonly variables: readonly ModuleVariable[];
 }
 
 export interface OptionQuery {
-  /** Such as `["activities", "mail", "queue", "by"]`. */
+  /** The option's path in the definition, such as `["activities", "mail", "queue", "by"]`. */
   readonly path: readonly string[];
   /** Removes what is not needed of the option's function. */
   readonly narrow?: (code: FunctionNode) => FunctionNode;
 }
 
-/** Stands for a value that is among the other codes. */
+/** A placeholder for a value whose code has been collected separately. */
 const followed = { type: "Super" } as Node;
 
 /** The code of an option of the default export; undefined if the first module has no such export. */

@@ -8,7 +8,9 @@ import type { OptionCode } from "./option.ts";
 import { outlineOf } from "./outline.ts";
 
 export interface Reach {
-  /** Equal words mean the same behaviour. They ignore where a declaration stands, and how it is imported. */
+  /**
+   * The reached code, normalized: equal words mean equal behaviour, wherever a declaration stands or is imported from.
+   */
   readonly words: readonly string[];
   /** Whether the versions of packages count. */
   readonly usesPackages: boolean;
@@ -65,7 +67,7 @@ export function reachOf(
   return { words: isOrdered ? [...words, ...orderOf([...codes], modules)] : words, usesPackages };
 }
 
-/** The order in which some codes run, with and without the imports that TypeScript may drop. */
+/** The order in which some pieces of code run, with and without the imports that TypeScript may drop. */
 function orderOf(codes: readonly ModuleCode[], modules: Modules): string[] {
   return [false, true].map((dropsUnused) => {
     const byModule = Map.groupBy(

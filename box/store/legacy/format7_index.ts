@@ -9,17 +9,17 @@ import type { ListParts } from "../lists/update.ts";
 const selectOldRows = `select 1 from indexed where key >= 'order [' and key < 'order!'
   union all select 1 from indexed where key >= 'value [' and key < 'value!'`;
 
-/** Finds a row if the new tables lack entities, and no old rows stand in for them, as in a backup. */
+/** A query that finds a row if the new tables lack entities, and no old rows stand in for them, as in a backup. */
 export const selectUnserved = `select 1 from list_build where not exists (${selectOldRows})`;
 
-/** Finds a row unless the migration has ended. The store must have the new tables. */
+/** A query that finds a row unless the migration has ended. The store must have the new tables. */
 export const selectUnmigrated = `select 1 from list_build union all ${selectOldRows} limit 1`;
 
 export function isOldIndexRow([table, key]: RowChange): boolean {
   return table === "indexed" && (key.startsWith("order [") || key.startsWith("value ["));
 }
 
-/** Sent to the writer's thread as source code, so it must be self-contained. */
+/** Migrates one slice of the index. Sent to the writer's thread as source code, so it must be self-contained. */
 export function migrateIndexSlice(
   parts: ListParts & { readonly deleteOldIndexRows: typeof deleteOldIndexRows },
   database: Database,

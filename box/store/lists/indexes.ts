@@ -16,7 +16,9 @@ export interface IndexParts {
   collectionOfIndexRow(key: string): string | undefined;
 }
 
-/** The SQL for the tables of a collection. SQLite ignores the case of a name, so a capital gets a sign. */
+/**
+ * Renames the tables in SQL for a collection. SQLite ignores the case of a name, so each capital is escaped with `$`.
+ */
 export function sqlOfCollection(sql: string, collection: string): string {
   const start = `rows_${collection.replace(/[A-Z]/g, (capital) => `$${capital}`)}$`;
   return sql.replace(/\blist_/g, (name) => start + name);
@@ -38,7 +40,7 @@ export function inIndex<Parts extends IndexParts>(
   }];
 }
 
-/** The collections that have tables, or rows from which tables follow. */
+/** The collections that have tables, or rows from which tables are derived. */
 export function collectionsIn(parts: IndexParts, database: Database): string[] {
   const tables = "select name from sqlite_schema where name glob 'rows_*$list_field'";
   const names = new Set(

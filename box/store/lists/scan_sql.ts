@@ -16,7 +16,7 @@ import type { TokenQuery } from "./token_query.ts";
 
 /** What a scan needs to know of the tables. */
 export interface ListSchema {
-  /** What comes before the key in a `words` row. */
+  /** The prefix of the key in a `words` row. */
   readonly wordsPrefix: string;
   fieldOf(name: string): ListField | undefined;
   tokenQueryOf(terms: readonly SearchTerm[]): TokenQuery;

@@ -1,4 +1,4 @@
-// Checks the tables of tables.ts against the rows from which they follow, in slices.
+// Checks the tables of tables.ts against the rows from which they are derived, in slices.
 //
 //   list_entity  Each `fields` row has its row there, and each of its values in `list_value`.
 //   list_text    Each `words` row has an id.

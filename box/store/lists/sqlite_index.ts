@@ -31,7 +31,7 @@ import { indexPrefixOf, wordsPrefix } from "../../../core/host/index/index_rows.
 /** The most field names that are remembered. Callers can ask for any number of them. */
 const namesMax = 1024;
 
-/** The scans whose size may be guessed, and how many times larger one may then be. */
+/** The limits of an estimate: the most entities in a scan whose size is estimated, and the largest factor of error. */
 const guessed = { entitiesMax: 1024, errorMax: 8 };
 
 const unfiltered = { conditions: [], terms: [], order: [], from: "" } as const;
@@ -46,7 +46,7 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   readonly #fields = new Map<string, ListField | undefined>();
   readonly #tokenQueries = new WeakMap<readonly SearchTerm[], TokenQuery>();
   #total: number | undefined;
-  /** The fields for which SQLite's own sum has been of no use, and is not tried again. */
+  /** The fields for which SQLite's own sum was inexact, and is not tried again. */
   readonly #inexactFields = new Set<string>();
 
   /** @param collection Undefined for the index of the entities. */
@@ -131,8 +131,8 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   }
 
   /**
-   * A query of FTS5 takes as long as a short scan. So while a wrong choice costs little, the words
-   * are taken to be independent.
+   * Estimates how many entities match. A query of FTS5 takes as long as a short scan, so while a wrong choice costs
+   * little, the words are assumed to be independent.
    */
   #countMatches(terms: readonly SearchTerm[], most: number): number {
     const { expression, counts } = this.tokenQueryOf(terms);
@@ -220,8 +220,8 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   }
 
   /**
-   * SQLite's own sum is rounded, so it would depend on where a stretch ends. But it is exact for up to 2^21 integers
-   * below 2^32, and takes about half the time of returning them.
+   * Sums a field exactly. SQLite's own sum is rounded, so it would depend on where a slice ends. But it is exact for up
+   * to 2^21 integers below 2^32, and takes about half the time of returning them.
    */
   #summed(sql: ScanSql, field: string): IndexTotals {
     const column = sql.columnOf(field, "n");

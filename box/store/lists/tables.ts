@@ -8,7 +8,7 @@
 //   list_tally   the number of entities for each value and each token, and their total
 //   list_text    an id for each entity that has words
 //   list_token   FTS5: the ids for each token. The first words create it.
-//   list_build   where the index goes on, while it lacks entities of format 7
+//   list_build   where the build of the index resumes, while it lacks entities of format 7
 //
 // These functions are sent to threads as source code, so they must be self-contained.
 
@@ -41,7 +41,7 @@ export interface ListField {
   hasArrays: boolean;
 }
 
-/** A name is stored as JSON, since it need not be valid Unicode. */
+/** Looks up a field. Its name is stored as JSON, since it need not be valid Unicode. */
 export const selectField = "select id, has_column, has_arrays from list_field where name = ?";
 
 export function hasListTables(database: Database): boolean {

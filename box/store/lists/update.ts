@@ -1,5 +1,4 @@
-// Brings the tables of tables.ts up to date, within the transaction that changes the rows from which
-// they follow.
+// Updates the tables of tables.ts, within the transaction that changes the rows from which they are derived.
 //
 // These functions are sent to threads as source code, so they call each other only through `parts`.
 
@@ -123,7 +122,7 @@ function setsIndexedFormat(
 }
 
 /**
- * Call this before `changes` are written, since it reads the rows that they replace. The first
+ * Updates the list tables. Call it before `changes` are written, since it reads the rows that they replace. The first
  * transaction that gives a store the format of an index creates the tables.
  */
 function updateListTables(
@@ -143,7 +142,7 @@ function updateListTables(
   }
 }
 
-/** @param changes Those of the rows of one index. */
+/** @param changes The changes to the rows of one index. */
 function updateIndexTables(
   parts: ListParts,
   database: Database,
@@ -247,7 +246,7 @@ function fieldRegistryOf(parts: ListParts, database: Database): FieldRegistry {
   };
 }
 
-/** For those of the sorted keys that a table has: the row from which it has them, and a text's id. */
+/** For each of the sorted keys that a table has: the row from which its entry was derived, and a text's id. */
 function formerRowsOf(
   parts: ListParts,
   database: Database,
@@ -305,7 +304,7 @@ function updateEntities(
   parts.updateTallies(parts, database, tallies, rest);
 }
 
-/** Adds to `changes` what differs between an entity as the tables have it, and as they must. */
+/** Adds to the changes the difference between an entity's old entry in the tables and its new one. */
 function compareEntity(
   parts: ListParts,
   { written, deleted, fields }: EntityChanges,
@@ -368,7 +367,7 @@ function writeEntityRows(
   run(values, names.length, (rows) => `replace into list_entity (${names}) values ${rows}`);
 }
 
-/** Returns how the tallies of the values change. */
+/** Writes the rows of `list_value`, and returns the changes to their tallies. */
 function writeValueRows(
   parts: ListParts,
   database: Database,
@@ -416,7 +415,7 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
     parts.updateTallies(parts, database, sorted, rest);
     tallies.clear();
   };
-  /** Counts the tokens of a text in or out, and returns them. */
+  /** Adds a text's tokens to the tallies or subtracts them, and returns the tokens. */
   const tally = (words: string, id: number, change: 1 | -1): string[] => {
     const tokens = parts.tokensOf(words, tokenLength);
     for (const token of tokens) {

@@ -24,7 +24,7 @@ type Samples<T> = (reading: MetricSources) => Sample<T>[];
 
 export type Metric =
   & {
-    /** As OpenTelemetry has it. */
+    /** The metric's name in OpenTelemetry. */
     readonly name: string;
     /** "s", "By", or a word in braces, which does not become a part of the name in Prometheus. */
     readonly unit: string;
@@ -35,7 +35,7 @@ export type Metric =
     | { readonly kind: "histogram"; readonly read: Samples<Histogram> }
   );
 
-/** An undefined figure gives no sample. */
+/** The value of a metric. Undefined gives no sample. */
 type Figure = number | boolean | undefined;
 
 type Replica = NonNullable<BoxStatus["replicas"]>[number];

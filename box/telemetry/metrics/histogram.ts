@@ -4,16 +4,16 @@
 export const boundsMs: readonly number[] = [0.1, 1, 10, 100, 1000]
   .flatMap((ms) => [ms, 2.5 * ms, 5 * ms]).concat(10_000, 30_000);
 
-/** A bound in seconds. It goes by way of the text, since a division could give 17 digits. */
+/** A bound in seconds. It is parsed from text, since a division could give 17 digits. */
 export const inSeconds = (boundMs: number): number => Number(`${boundMs}e-3`);
 
 export class Histogram {
-  /** One for each bound, and one for longer durations. They are not cumulative. */
+  /** A count for each bound, and one for longer durations. They are not cumulative. */
   readonly counts: number[] = Array.from({ length: boundsMs.length + 1 }, () => 0);
   sumMs = 0;
   readonly #forward: ((ms: number) => void) | undefined;
 
-  /** @param forward Gets each duration too. OpenTelemetry cannot take finished counts. */
+  /** @param forward Also called with each duration, since OpenTelemetry cannot take finished counts. */
   constructor(forward?: (ms: number) => void) {
     this.#forward = forward;
   }

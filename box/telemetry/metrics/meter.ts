@@ -28,7 +28,7 @@ const sweepMs = 10_000;
 const innerOf = (message: AnyMessage): AnyMessage => fieldsOf(message.message) as AnyMessage;
 
 export class Meter implements MailMeter {
-  /** By their names in the grid file, the agents that this box can run. */
+  /** The agents that this box can run, by their names in the grid file. */
   agents: ReadonlyMap<string, AgentCounts> = new Map();
   /** How often each replica has become the leader of its group. */
   readonly elections = new Map<string, number>();
@@ -48,7 +48,7 @@ export class Meter implements MailMeter {
     this.#forward = forward;
   }
 
-  /** Goes by this grid and this code from now on. Agents that stay keep their counts. */
+  /** Switches to this grid and this code. Agents that stay keep their counts. */
   follow(grid: Grid, definitions: ReadonlyMap<string, AgentDefinition>): void {
     this.#whole = new WholeAgents(grid.agents.values());
     const agents = new Map<string, AgentCounts>();

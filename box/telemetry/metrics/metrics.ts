@@ -1,4 +1,4 @@
-// The metrics of one box: its meter, and the ways by which they are read.
+// The metrics of one box: its meter, and the ways to read it.
 
 import type { DeviceOutput } from "../../../core/contract/devices.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -27,7 +27,7 @@ export class Metrics {
     this.#expiry = options.certificateExpiry;
   }
 
-  /** Goes by this grid and this code from now on. */
+  /** Switches to this grid and this code. */
   follow({ grid, telemetry }: BoxOptions, definitions: BoxOptions["definitions"]): void {
     this.meter.follow(grid, definitions);
     telemetry?.metrics?.declare(definitions.values());

@@ -7,13 +7,13 @@ import { needsControl } from "../../../core/messages/inspection.ts";
 import { type AgentCounts, outcomeOf, type TypeCounts } from "./agent_counts.ts";
 import type { BurstClock } from "./burst_clock.ts";
 
-/** Some requests are never answered. One is forgotten after this time, and its next copy counts as new. */
+/** How long an unanswered request is remembered. After that, its next copy counts as new. */
 export const openMsMax = 600_000;
 
-/** More requests than can be queued are mostly such ones. */
+/** The most open requests. Beyond what can be queued, most are ones that will never be answered. */
 const openMax = 1.25 * callerLimits.count;
 
-/** Bounds the memory that the names of callers take. */
+/** The longest name of a caller that is tracked, which bounds the memory that names take. */
 const callerLengthMax = 1024;
 
 interface OpenRequest {
@@ -22,7 +22,7 @@ interface OpenRequest {
   hasBegun: boolean;
 }
 
-/** Each shard of a caller numbers its own requests. */
+/** The key of a caller. It includes the shard, since each shard numbers its own requests. */
 const callerKey = (caller: unknown, shard: unknown): unknown =>
   typeof shard === "number" && typeof caller === "string" ? `${caller} ${shard}` : caller;
 
@@ -36,7 +36,7 @@ function tagOf({ [requestField]: tag }: AnyMessage): PairingTag | undefined {
 export class RequestTimer {
   readonly #counts: AgentCounts;
   readonly #clock: Pick<BurstClock, "now">;
-  /** By their callers, and then by their numbers, oldest first. */
+  /** The open requests, by caller and then by number, oldest first. */
   readonly #open = new Map<unknown, Map<unknown, OpenRequest>>();
   #size = 0;
   /** The last caller that was found. Comparing its name is faster than hashing it. */
@@ -56,7 +56,7 @@ export class RequestTimer {
     // A box sees an agent's questions to itself only in some placements.
     if (tag === undefined || caller === this.#counts.agent) return;
     const known = this.#counts.types.get(message.type);
-    // Health checks and operators are no users.
+    // Requests of health checks and operators are not counted.
     if (known === undefined && needsControl(message.type)) return;
     if (this.#size >= openMax) this.forget(Infinity);
     const key = callerKey(caller, tag[3]?.shard);

@@ -13,10 +13,10 @@ import { tcp } from "../../../transport/tcp.ts";
 import { HttpServers } from "../../devices/http.ts";
 import type { BoxNetwork } from "../../links/network.ts";
 
-/** The HTTP device keeps each port under the name of an agent. */
+/** The name of this port's owner, since the HTTP device keeps each port under the name of an agent. */
 const owner = "metrics" as AgentId;
 
-/** The port asks for no token, so it must not take the files and the memory that gateways need. */
+/** Low limits: the port asks for no token, so it must not take the files and the memory that gateways need. */
 const limits = { ...httpLimits, connections: 64, bodyBytes: 1024 };
 
 /** The probes. Their answers are one word, and name no agent or box. */
@@ -25,14 +25,17 @@ export const readyPath = "/ready";
 
 const paths: readonly string[] = [metricsPath, livePath, readyPath];
 
-/** What the port tells of its box. */
+/** The readings of a box that the port serves. */
 export interface PortReadings {
   metrics(): string;
-  /** Never rejects. */
+  /** Whether the box is ready. Never rejects. */
   isReady(): Promise<boolean>;
 }
 
-/** @throws {Error} if the address is not valid, or is taken. */
+/**
+ * Opens the port for metrics and probes.
+ * @throws {Error} if the address is not valid, or is taken.
+ */
 export function serveMetrics(
   network: BoxNetwork,
   address: string,

@@ -3,7 +3,7 @@
 import { parseAddress } from "../../../transport/address.ts";
 import { livePath, readyPath, validateScraper } from "./port.ts";
 
-/** Has no metrics, and passes each probe, except that of readiness unless `isReady`. */
+/** Serves probes without metrics. Each probe passes, except that readiness depends on `isReady`. */
 export function serveProbes(address: string, isReady: boolean): AsyncDisposable {
   const place = parseAddress(address);
   return Deno.serve({ ...place, onListen() {} }, ({ url, headers }) => {

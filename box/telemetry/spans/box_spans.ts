@@ -73,7 +73,7 @@ export class BoxSpans implements SpanMaker {
     return formatTraceparent(span.spanContext());
   }
 
-  /** The span of a stream ends when the stream begins. */
+  /** Ends the span of an HTTP request when its answer, or its stream, begins. */
   httpOutput(agent: AgentId, output: Json): void {
     const { id, status } = fieldsOf(output);
     this.#endExchange(`${agent} ${id}`, status);
@@ -90,7 +90,7 @@ export class BoxSpans implements SpanMaker {
     span.end();
   }
 
-  /** A step has ended. Both times are in milliseconds since 1970. */
+  /** Makes the spans of a step that has ended. Both times are in milliseconds since 1970. */
   stepped(startTime: number, endTime: number): void {
     if (this.#handled === 0) return;
     const attributes = { ...this.#here, "ovid.messages": this.#handled };

@@ -39,7 +39,7 @@ function redactAttributes(attributes: Attributes): Attributes {
 /** The attributes that have a URL or an error, by OpenTelemetry's conventions. */
 const sensitive = /^(url\.(full|path)|http\.(url|target)|exception\.(message|stacktrace))$/;
 
-/** A query is recognized only as part of a URL. */
+/** A dummy URL to put before a query, since the redaction recognizes a query only as part of a URL. */
 const queryPrefix = "a://b?";
 
 function redactAttribute<T>(key: string, value: T): T | string {

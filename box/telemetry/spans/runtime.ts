@@ -21,7 +21,10 @@ export const hasTelemetry = (): boolean =>
 
 let tracer: Tracer | undefined;
 
-/** Without a valid `traceparent` the span begins a trace. The active span is ignored, since it may be any activity's. */
+/**
+ * Starts a span, which begins a trace unless `traceparent` is valid. The active span is ignored, since it may be any
+ * activity's.
+ */
 export function startSpan(name: string, options: SpanOptions, traceparent?: string): Span {
   tracer ??= runtime().tracerProvider.getTracer("ovid");
   const ids = parseTraceparent(traceparent);
