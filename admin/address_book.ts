@@ -1,5 +1,6 @@
-// Where one box dials the others. A running box cannot be given the address of a box that a change adds, which in a
-// container is not its name. So each box says where it listens, and the others try that if the usual address is silent.
+// The addresses at which one box dials the others. A running box cannot be given the address of a box that a change
+// adds, which in a container is not its name. So each box says where it listens, and the others try that if the usual
+// address is silent.
 
 import type { BoxId } from "../core/id.ts";
 import type { GridRecord } from "../box/journal/grid_record.ts";
@@ -11,7 +12,7 @@ export interface AddressBookOptions {
   readonly byDefault: (box: BoxId) => string;
   /** Whether this box may dial an address. */
   readonly mayDial: (address: string) => boolean;
-  /** What it knew before this start. */
+  /** The addresses that the box knew before this start. */
   readonly stored: GridRecord["addresses"];
 }
 
@@ -33,7 +34,7 @@ export class AddressBook {
   readonly addressOf = (box: BoxId): string =>
     this.#given.get(box) ?? this.#learned.get(box) ?? this.#options.byDefault(box);
 
-  /** What to keep for the next start. */
+  /** The addresses to keep for the next start. */
   get stored(): NonNullable<GridRecord["addresses"]> {
     return { given: Object.fromEntries(this.#given), learned: Object.fromEntries(this.#learned) };
   }
@@ -47,7 +48,7 @@ export class AddressBook {
     return [...new Set([this.addressOf(box), byDefault(box), ...own])].filter(mayDial);
   }
 
-  /** A box has answered at one of its candidates. */
+  /** Records that a box has answered at one of its candidate addresses. */
   found(box: BoxId, address: string): void {
     if (this.#given.has(box) || address === this.#options.byDefault(box)) this.#learned.delete(box);
     else this.#learned.set(box, address);

@@ -40,7 +40,10 @@ export function findBox({ boxes }: Pick<Grid, "boxes">, text: string): BoxId | u
   return boxes.find((each) => each === box);
 }
 
-/** @throws {OvidError} `option.invalid` if `text` names no box of `grid`. */
+/**
+ * The box of `grid` that `text` names.
+ * @throws {OvidError} `option.invalid` if `text` names no box of `grid`.
+ */
 export function boxOf(grid: Grid, text: string): BoxId {
   const box = findBox(grid, text);
   if (box !== undefined) return box;
@@ -68,7 +71,7 @@ export function addressesOf(
   return all;
 }
 
-/** An address that the user has given for a box may be that of a tunnel to the box's usual one. */
+/** Maps each address that the user has given for a box to the box's usual one, since it may be a tunnel to that. */
 export function forwardingOf(
   given: Iterable<readonly [BoxId, string]>,
   usualOf: (box: BoxId) => string = (box) => box,

@@ -24,7 +24,7 @@ export type CodeHashes = {
 /** The texts that a module is made of. */
 interface Sources {
   readonly files: ModuleFiles;
-  /** Its own text, and those of the files beside or below it that it imports. */
+  /** The module's own text, and those of the files beside or below it that it imports. */
   readonly nearby: readonly string[];
   /** The text that each import leads to, by the importer's folder and the specifier. */
   readonly imports: ReadonlyMap<string, string>;
@@ -32,7 +32,7 @@ interface Sources {
 
 interface CodeModule {
   readonly file: string;
-  /** The definition or the activities that were made of it, if it has been loaded. */
+  /** The definition or the activities that the module exports, if it has been loaded. */
   readonly code: object | undefined;
   /** Whether it is a plugin that the runtime has read itself. */
   readonly isImported?: boolean;
@@ -40,12 +40,12 @@ interface CodeModule {
 
 /** The code that a box runs. Its files may be replaced, as by `git pull`, so their texts are kept from when it was loaded. */
 export class RunningCode {
-  /** By the definition or the activities that were made of them. */
+  /** The sources, by the definition or the activities that were loaded from them. */
   readonly #sources = new WeakMap<object, Promise<Sources>>();
-  /** By path. The runtime never reads a file again, so a plugin that is imported later gets these texts too. */
+  /** The texts of imported files, by path. The runtime never rereads a file, so later plugins get these texts too. */
   readonly #imported = new Map<string, string>();
 
-  /** Call this once the code of a grid is loaded. It also pins that code for a restart. */
+  /** Remembers a grid's code, and pins it for a restart. Call it once that code is loaded. */
   async remember(loaded: LoadedGrid, box: BoxId, activities?: ActivitiesByAgent): Promise<void> {
     for (const module of modulesOf(loaded, box, activities)) {
       pin(module.file, (await this.sourcesOf(module)).files);
@@ -84,8 +84,8 @@ export function hashesOnDisk(loaded: LoadedGrid, box: BoxId): Promise<CodeHashes
 }
 
 /**
- * The modules of `ours` whose code is another in `theirs`. An import counts only if it leads to a user's file on both sides:
- * an export drops files that have only types, and makes packages of a workspace's folders.
+ * The modules of `ours` whose code differs in `theirs`. An import counts only if it leads to a user's file on both
+ * sides: an export drops files that have only types, and makes packages of a workspace's folders.
  */
 export function differingModules(ours: CodeHashes, theirs: CodeHashes): string[] {
   return Object.keys(ours.code).filter((name) =>
@@ -126,7 +126,7 @@ export async function filesOf(module: string): Promise<Map<string, OwnFile>> {
   return (await readSources(module)).files;
 }
 
-/** @param known Texts that replace those of the files, by path. It gets the others. */
+/** @param known Texts that replace those of the files, by path. The other files' texts are added to it. */
 async function readTexts(module: string, known: Map<string, string>): Promise<Sources> {
   const files = await filesOf(module);
   const folderOf = (file: string) =>

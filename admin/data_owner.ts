@@ -31,7 +31,7 @@ export function readOwner(folder: string): CheckedContent<string> | undefined {
 /**
  * Marks `folder` as that of `box`.
  *
- * @param stored The agents that have data in it. They tell whose a folder without a mark is.
+ * @param stored The agents that have data in it. They identify the owner of a folder without a mark.
  * @param remedy What else the user can do about a folder of another box.
  * @throws {OvidError} `start.foreign_data` if it is another box's; what {@linkcode readOwner} throws.
  */

@@ -1,6 +1,6 @@
-// Folders that get their names only when they are complete. A process that is killed cannot remove
-// its draft, which may hold a copy of a grid's data. So each draft is inside a folder that its
-// process keeps locked, and any later command may remove a draft whose lock is free.
+// Drafts: folders that get their names only when they are complete. A process that is killed cannot remove its draft,
+// which may hold a copy of a grid's data. So each draft is inside a folder that its process keeps locked, and any later
+// command may remove a draft whose lock is free.
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { exists, ifThere, namesIn, textOf } from "../box/if_there.ts";
@@ -11,12 +11,12 @@ import { gridError } from "./error.ts";
 import { describeFileError } from "./files.ts";
 import { stateFolder } from "./folders.ts";
 
-/** Ends the name of the locked folder around a draft. */
+/** The suffix of the locked folder around a draft. */
 const suffix = ".ovid-draft";
 
 const draftIn = (holder: string): string => join(holder, "draft");
 
-/** Has a file with the path of each draft that holds data, since those can be anywhere. */
+/** The folder that has a file with the path of each draft that holds data, since those can be anywhere. */
 const notesFolder = (): string => join(stateFolder(), "drafts");
 
 const noteOf = (holder: string): string => join(notesFolder(), basename(holder));
@@ -64,7 +64,7 @@ export async function inDraft<T>(
     Deno.mkdirSync(draftIn(holder), { mode: ownerOnly.folder });
     return await write(draftIn(holder));
   } catch (error) {
-    // What fails without its folder is not the reason.
+    // After an abort, report that, and not the error that the missing folder has caused.
     signal?.throwIfAborted();
     throw error;
   } finally {
@@ -97,7 +97,7 @@ function holdersIn(dir: string): string[] {
   );
 }
 
-/** Returns whether it has removed the draft. */
+/** Removes a draft whose process has ended, and returns whether it did. */
 function removeIfAbandoned(holder: string): boolean {
   return unlessThrown(() => {
     const { isDirectory, uid } = Deno.lstatSync(holder);
@@ -110,7 +110,7 @@ function removeIfAbandoned(holder: string): boolean {
   }) ?? false;
 }
 
-/** A command must also work for a user without a writable home. */
+/** Records where a draft is. Errors are ignored, since a command must also work without a writable home. */
 function note(holder: string): void {
   unlessThrown(() => {
     Deno.mkdirSync(dirname(noteOf(holder)), { recursive: true, mode: ownerOnly.folder });

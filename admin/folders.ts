@@ -12,7 +12,7 @@ import { makeFolderLink, systemHas } from "../box/system.ts";
 /** The usual name of the link to the release that runs, as in `current -> releases/2`. */
 const releaseLink = "current";
 
-/** A box must keep its folder when a link in the path is turned elsewhere. */
+/** The real path, or else the path itself. A box must keep its folder when a link in the path is repointed. */
 export const realOf = (path: string): string => unlessThrown(() => Deno.realPathSync(path)) ?? path;
 
 const stemOf = (gridFile: string) => basename(gridFile).replace(/\.json$/, "");
@@ -27,7 +27,7 @@ export const namedAfter = (gridFile: string): string =>
  */
 function acrossReleases(gridFile: string): string | undefined {
   const named = namedAfter(gridFile);
-  // Its user has chosen another place.
+  // A link there means that the user has chosen another place.
   if (isLink(dirname(named))) return undefined;
   const folder = dirname(dirname(named));
   for (const root of new Set([...foldersAbove(resolve(gridFile)), ...foldersAbove(folder)])) {
@@ -44,7 +44,7 @@ function acrossReleases(gridFile: string): string | undefined {
 export function gridFolder(gridFile: string): string {
   const named = namedAfter(gridFile);
   let folder = unlessThrown(() => exists(named)) ? named : acrossReleases(gridFile) ?? named;
-  // By hand, since the folder at the end may have been moved away.
+  // Follow the links by hand, since the folder at the end may have been moved away.
   for (const seen = new Set<string>(); !seen.has(folder) && isLink(folder);) {
     seen.add(folder);
     const target = resolve(dirname(folder), Deno.readLinkSync(folder));
@@ -106,7 +106,7 @@ export function stateFolder(): string {
   return join(Deno.env.get("XDG_STATE_HOME") || join(homeFolder(), ".local", "state"), "ovid");
 }
 
-/** node:os reads HOME first too, but loads Node's library, which takes a fifth of a box's start. */
+/** The user's home. node:os reads HOME first too, but loads Node's library, which takes a fifth of a box's start. */
 function homeFolder(): string {
   return Deno.env.get("HOME") || process.getBuiltinModule("node:os").homedir();
 }

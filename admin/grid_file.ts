@@ -45,7 +45,7 @@ import { gridError } from "./error.ts";
 import { describeFileError, readBytes } from "./files.ts";
 import { slashed } from "../box/system.ts";
 
-/** A character takes at most three bytes, so a larger file is past the limit in any encoding. */
+/** The largest grid file. A character takes at most three bytes, so a larger one is past the limit in any encoding. */
 const gridBytesMax = 3 * gridLimits.charactersMax;
 
 /** How to load a grid. */
@@ -76,7 +76,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox">, OfLoa
   /** Whether plugins are loaded, which runs their code; otherwise their attrs are not checked. Default: true. */
   readonly runPlugins?: boolean;
   readonly sandbox?: LoaderOptions["sandbox"];
-  /** Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
+  /** Collects the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
   readonly skipped?: Set<string> | undefined;
   /** The text of the file, which is then not read. */
   readonly text?: string | undefined;
@@ -85,7 +85,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox">, OfLoa
 }
 
 export interface GridFile {
-  /** Undefined if there are errors. */
+  /** The grid; undefined if there are errors. */
   readonly grid: Grid | undefined;
   readonly problems: readonly Problem[];
   readonly text: string;

@@ -64,7 +64,7 @@ export interface LoadedGrid extends CheckedGrid, RunnableGrid {
   /** The further folders in which its modules may be. */
   readonly pluginFolders?: readonly string[] | undefined;
   /**
-   * What it was made from. A grid that lacks this cannot be changed while it runs.
+   * The file and options that the grid was loaded from. A grid that lacks this cannot be changed while it runs.
    *
    * @internal
    */
@@ -99,11 +99,14 @@ export async function loadGrid(path: string, options: LoadGridOptions = {}): Pro
   return await loadGridWith(path, options);
 }
 
-/** A plugin that throws is mostly wrong, but it may share a module that connects to a database with its activities. */
+/**
+ * Matches transient errors. A plugin that throws is usually wrong, but it may share a module that connects to a
+ * database with its activities.
+ */
 const passingFailure =
   /\bE(?:CONN[A-Z]+|NOTFOUND|AI_AGAIN|TIMEDOUT|(?:HOST|NET)UNREACH)\b|[Cc]onnection (?:refused|reset|terminated)|fetch failed|error sending request|is starting up/;
 
-/** The same for a text in place of the file, or beside types that run already. */
+/** Like {@linkcode loadGrid}, but also takes a text in place of the file, and types that run already. */
 export async function loadGridWith(
   path: string,
   options: LoadGridOptions & Pick<ReadGridOptions, "text" | "isStored" | "running" | "imported">,

@@ -14,7 +14,7 @@ export interface OperatorLinkOptions
   extends
     Pick<ClientLinkOptions, "transport" | "address" | "boxes" | "hello" | "silenceMs" | "clock">,
     Partial<Pick<ClientLinkOptions, "up" | "down">> {
-  /** Gets every message, also those that answer a call. */
+  /** Called with every message, including those that answer a call. */
   readonly receive?: (message: AnyMessage) => void;
   /** The failures after which callers go on waiting, while the box is dialled again. Default: none. */
   readonly outlasts?: readonly DownKind[];
@@ -32,17 +32,17 @@ export class LinkError extends Error {
 /** Picks the awaited answer; undefined for any other message. */
 type Reader<T> = (message: AnyMessage) => T | undefined;
 
-/** All its promises reject with a {@linkcode LinkError} when the link fails, or their time is over. */
+/** A link to one box. All its promises reject with a {@linkcode LinkError} when the link fails, or they time out. */
 export class OperatorLink implements AsyncDisposable {
   readonly #client: AgentId;
   readonly #link: ClientLink;
   readonly #clock: Clock;
-  /** Each is called after every event of the link, with the message if it is one. */
+  /** The waiting callers. Each is called after every event of the link, with the message if there is one. */
   readonly #waiters = new Set<(message?: AnyMessage) => void>();
   #hello: Hello | undefined;
   #failure: LinkError | undefined;
   #lateHellos = 0;
-  /** Why it is not up; undefined while it is. */
+  /** Why the link is not up; undefined while it is. */
   #problem: string | undefined = "it does not answer";
 
   /** @param purpose What the name of the client begins with, for the box's log. */
@@ -68,7 +68,7 @@ export class OperatorLink implements AsyncDisposable {
       },
       down: (reason, kind, mayBeLate) => {
         this.#problem = reason;
-        // A starved command must not blame the box. No call was sent yet, so none is lost.
+        // A command that was short of processor time must not blame the box. No call was sent yet, so none is lost.
         if (mayBeLate && this.#lateHellos++ < lateHellosMax) return;
         options.down?.(reason, kind);
         if (options.recovers) this.#failure = undefined;
@@ -98,7 +98,7 @@ export class OperatorLink implements AsyncDisposable {
     return this.#wait(ms, (message) => message && read(message));
   }
 
-  /** Fails the calls that wait, and later ones. The first reason stays. */
+  /** Fails all pending and later calls. The first reason is kept. */
   fail(reason: string, kind: LinkError["kind"] = "lost"): void {
     this.#failure ??= new LinkError(kind, reason);
     this.#waiters.forEach((wake) => wake());

@@ -5,7 +5,7 @@ import { hasCopies, placedText } from "../core/config/change/placed.ts";
 import { parseGrid } from "../core/config/parse.ts";
 import { type LoadedGrid, loadGridWith } from "./load.ts";
 
-/** @param running The text of that version. */
+/** @param running The text of the running version. */
 export async function loadPlacedAfter(running: string, file: LoadedGrid): Promise<LoadedGrid> {
   const { path, written, types } = file;
   if (written === undefined || !hasCopies(written.draft)) return file;

@@ -1,11 +1,11 @@
-// Tells a person how far long work has come.
+// Reports the progress of long work.
 
 /** Gets a line every few seconds. */
 export type OnProgress = (text: string) => void;
 
 const everyMs = 5000;
 
-/** It is called as often as the work likes, and makes its text only when one is due. */
+/** Reports progress. Call it as often as you like: it builds its text only when a report is due. */
 export type Tell = (text: () => string) => void;
 
 export function sometimes(onProgress: OnProgress | undefined): Tell {

@@ -24,7 +24,7 @@ export interface SharedFolderChange {
   readonly boxes: readonly string[];
   /** The boxes that the change adds. They may run already, from the second file. */
   readonly added: readonly string[];
-  /** The one of the two files that a box was started from, if a box asks. */
+  /** If a box asks for the sharing, the one of the two files that it was started from. */
   readonly own?: string | undefined;
 }
 
@@ -36,7 +36,7 @@ const namesOf = (boxes: readonly string[]) => (boxes as readonly BoxId[]).flatMa
 
 const isInUse = (folder: string, name: string) => isLocked(join(folder, name, "journal"));
 
-/** Whether the folder of a grid file has those of no other boxes than these. */
+/** Whether the data folder of a grid file has folders of only these boxes. */
 export function hasOnly(gridFile: string, boxes: readonly string[]): boolean {
   const names = namesOf(boxes);
   return boxesIn(gridFolder(gridFile)).every((name) => names.includes(name));

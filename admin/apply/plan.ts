@@ -1,4 +1,4 @@
-// What `applyGrid` works out from the two grid files alone: the plan for people, and the boxes that it cannot do without.
+// Plans a change from the two grid files alone: the plan for people, and the boxes that the change needs.
 
 import {
   addedBy,
@@ -39,11 +39,11 @@ export interface Side extends WrittenGrid {
   readonly version: GridVersion;
 }
 
-/** Boxes of which some must answer before the change begins. Otherwise it could not end. */
+/** A quorum: `count` of these boxes must answer before the change begins. Otherwise it could not end. */
 export interface Need {
   readonly boxes: readonly BoxId[];
   readonly count: number;
-  /** What for: `for the data of counter`. */
+  /** Why they are needed, such as `for the data of counter`. */
   readonly why: string;
   /** Set if these boxes supply the data of this agent. */
   readonly dataOf?: string;
@@ -103,7 +103,9 @@ const boxesOf = ({ entry: { box, boxes } }: Placed): readonly BoxId[] =>
 const groupsOf = (placed: Placed): ShardPlacement =>
   placed.entry.shard?.copies === undefined ? [boxesOf(placed)] : placementOf(placed.entry);
 
-/** A change only goes forward. So it must not begin if it would wait for a box that may be lost for good. */
+/**
+ * The boxes that a change needs. It cannot be undone, so it must not begin if it would wait for a box that may be lost.
+ */
 function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDefinition>): Need[] {
   const { before, after, migrations } = differenceOf(from, to, definitions);
   const most = (boxes: readonly BoxId[], why: string) => ({
@@ -153,7 +155,7 @@ export function needsAfter(planned: PlannedApply, last: AgreedChange | undefined
   return [...planned.needs, { boxes, count: boxes.length, why }];
 }
 
-/** @param disks Those of the boxes that have run the last change to its end, and of the new boxes. */
+/** @param disks The disks of the boxes that have run the last change to its end, and of the new boxes. */
 export function changeAfter(
   planned: PlannedApply,
   last: AgreedChange | undefined,
@@ -178,7 +180,7 @@ export type BrokenLink = readonly [from: BoxId, to: BoxId];
 
 /**
  * The broken links that the change cannot do without. It can leave a box behind that it does not need, as it does one
- * that is down. A change only goes forward, so it must not begin if it would wait for a link that never comes.
+ * that is down. A change cannot be undone, so it must not begin if it would wait for a link that never comes.
  */
 export function neededOf(
   broken: readonly BrokenLink[],

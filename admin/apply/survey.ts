@@ -28,7 +28,7 @@ export function agreedAt({ progress }: ConfigReport): ChangeProgress | undefined
   return progress?.stage === standingBy ? undefined : progress;
 }
 
-/** Positive if `a` is further. */
+/** Compares the progress of two boxes. Positive if `a` is further. */
 export function compareProgress(
   a: ChangeProgress | undefined,
   b: ChangeProgress | undefined,
@@ -46,7 +46,7 @@ export function hasReached(
     compareProgress(agreedAt(report), latest) === 0;
 }
 
-/** The versions that a grid has had, or is about to have: the fingerprint of each by its number. */
+/** The fingerprint of the version with this number, among those that a grid has had or is about to have. */
 export function fingerprintAfter({ change }: ChangeProgress, number: number): string | undefined {
   const all = [...change.earlier, change.from.fingerprint, change.to.fingerprint];
   return number > change.number ? undefined : all.at(number - change.number - 1);

@@ -14,7 +14,7 @@ import { type LinkError, OperatorLink } from "../operator_link.ts";
 /** How long a box may take for a call, while it answers pings. */
 const callMsMax = 20_000;
 
-/** Why there can be no point for now. */
+/** The error that says why a backup cannot make a point for now. */
 export class Unavailable extends OvidError {
   /**
    * @param kind `passing` may end at any moment. `lasting` needs a person, or much time. `refused` is a box that does
@@ -48,7 +48,10 @@ export class BackupLink implements AsyncDisposable {
     this.dialled = Promise.allSettled([this.#link.hello(Infinity)]);
   }
 
-  /** @throws {Unavailable} */
+  /**
+   * Makes a call to the box.
+   * @throws {Unavailable}
+   */
   async call<Name extends CallName>(call: Name, input: InputOf<Name>): Promise<CallResultOf<Name>> {
     const { box: name } = await this.#link.hello(0).catch((error) => this.#fail(error));
     if (name !== this.box) {

@@ -16,7 +16,9 @@ import { type BoxDescriptions, leadingIn } from "./survey.ts";
 /** How long the boxes get to stop writing at first. The time doubles whenever it was too short. */
 const holdMsMin = 500;
 
-/** After a hold, the boxes may write for so many times as long. Otherwise one slow box would keep all others stopped. */
+/**
+ * After a hold, the boxes write for this multiple of its length. Otherwise one slow box would keep all others stopped.
+ */
 const restFactor = 3;
 
 /** How to reach the boxes of a grid. */
@@ -28,7 +30,7 @@ export interface BackupAccess {
 }
 
 export interface CutOptions {
-  /** Whether a cut of these boxes alone would do, and how long it waits for the others all the same. */
+  /** Whether a cut of these boxes alone would do. `graceMs` is how long it waits for the others all the same. */
   suffices(answers: BoxDescriptions): boolean;
   readonly graceMs: number;
 }
@@ -83,7 +85,7 @@ export class BackupLinks implements AsyncDisposable {
     if (ms > 0) await pause(ms, signal);
   }
 
-  /** Stops the writes of some boxes for a moment. The answers are those of the boxes that have all stood still at `time`. */
+  /** Stops the writes of some boxes for a moment. The answers are from the boxes that were all stopped at `time`. */
   async cut(
     boxes: Iterable<BoxId>,
     { suffices, graceMs }: CutOptions,
@@ -131,7 +133,7 @@ export class BackupLinks implements AsyncDisposable {
     return { time, answers };
   }
 
-  /** Tells each box that can be reached. */
+  /** Acknowledges a point to each box that can be reached. */
   async acknowledge(input: InputOf<"acknowledge">): Promise<void> {
     await Promise.all(
       this.#links.values().map((link) => link.call("acknowledge", input).catch(onlyUnavailable)),

@@ -14,7 +14,7 @@ import { isContinuous, lastPointOf, lockName, pointsOf } from "./points.ts";
 import { ownerOnly } from "../../box/owner_only.ts";
 import { unlock } from "../../box/system.ts";
 
-/** What a new volume has, and what a first start leaves if it is interrupted. */
+/** The files that do not make a folder foreign: those of a new volume, and those of an interrupted first start. */
 const harmless = ["lost+found", ".gitignore", ".DS_Store", lockName, `${markerName}.tmp`];
 
 /**
@@ -72,7 +72,7 @@ export async function recoverChains(folder: string, onProgress?: OnProgress): Pr
   return chains;
 }
 
-/** Renames the chain first, so that a half-deleted chain is not taken for a damaged one. */
+/** Removes a chain. It is renamed first, so that a half-deleted chain is not taken for a damaged one. */
 export async function removeChain(chain: Chain, onProgress: OnProgress | undefined): Promise<void> {
   const { name, path } = chain;
   if (!exists(path)) return;

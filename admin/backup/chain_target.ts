@@ -1,4 +1,4 @@
-// Adds points to a chain. After an error it must not be used again: `resume` goes on from what the disk has.
+// Adds points to a chain. After an error it must not be used again: `resume` continues from the data on disk.
 
 import { assert, OvidError } from "../../core/error.ts";
 import { exists } from "../../box/if_there.ts";
@@ -21,10 +21,10 @@ import {
 import { describeLosses } from "./losses.ts";
 import type { BackupTarget, Copied, Point } from "./target.ts";
 
-/** About how much a piece has before it is compressed. */
+/** The approximate size of a piece before it is compressed. */
 const pieceBytes = 4 * 1024 * 1024;
 
-/** What even the smallest file takes of a disk. */
+/** The least disk space that a file takes. */
 const blockBytes = 4096;
 
 /**
@@ -36,7 +36,7 @@ const incrementsMax = { factor: 4, bytes: 8 * 1024 * 1024 };
 /** How many of the older pieces `requirePieces` looks for in one call. */
 const checkedPiecesMax = 32;
 
-/** Is told of each piece that is read again. It may throw to stop the reading. */
+/** Called for each piece that is read again. It may throw to stop the reading. */
 export type OnReread = (number: number, last: number) => void;
 
 export class ChainTarget implements BackupTarget, Disposable {
@@ -48,7 +48,7 @@ export class ChainTarget implements BackupTarget, Disposable {
   #count = 0;
   #written: Promise<void> = Promise.resolve();
   #skipped: StoredPoint["skipped"] = [];
-  /** The ids of the stores that it has rows of, and those rows while their store is scanned again. */
+  /** The ids of the stores that the chain has rows of, each with those rows while the store is scanned again. */
   readonly #stores = new Map<number, KnownRows | undefined>();
   #bytes = 0;
   #first: { readonly time: number; readonly bytes: number } | undefined;
@@ -58,14 +58,14 @@ export class ChainTarget implements BackupTarget, Disposable {
   /** The numbers that `requirePieces` has not reached in its present round. */
   #unchecked: Iterator<number, void> | undefined;
 
-  /** @param chain One that has no folder yet. */
+  /** @param chain A chain that has no folder yet. */
   constructor(chain: Chain, onReread: OnReread) {
     this.chain = chain;
     this.#onReread = onReread;
   }
 
   /**
-   * Goes on after the last point of a chain, which is read as a whole: a point on a damaged piece would be of no use.
+   * Resumes a chain after its last point. The whole chain is read first: a point on a damaged piece would be useless.
    *
    * @throws {OvidError} `backup.damaged`
    */
@@ -129,7 +129,7 @@ export class ChainTarget implements BackupTarget, Disposable {
     for (const lines of known?.deletions() ?? []) await this.append(store, lines);
   }
 
-  /** Resolves when the point is durable. */
+  /** Writes a point, and resolves when it is durable. */
   async commit(point: Point): Promise<void> {
     assert(point.stores.every(({ id }) => !this.#stores.get(id)), "a point has no unfinished scan");
     await this.#flush({ ...point, skipped: this.#skipped });
@@ -166,7 +166,7 @@ export class ChainTarget implements BackupTarget, Disposable {
     this.#stores.clear();
   }
 
-  /** Reads the pieces that there are at the time of the call. */
+  /** Rereads the pieces that exist at the time of the call. */
   async #reread(take: (parts: PieceContent["parts"]) => void): Promise<void> {
     const last = this.#count;
     await this.#written;
@@ -177,7 +177,7 @@ export class ChainTarget implements BackupTarget, Disposable {
     }
   }
 
-  /** Pieces reach the disk in order, so a reader that sees one of them can find all earlier ones. */
+  /** Writes the next piece. Pieces reach the disk in order, so a reader that sees one can find all earlier ones. */
   #flush(point?: StoredPoint): Promise<void> {
     const isIncomplete = point !== undefined && describeLosses(point) !== undefined;
     const piece = { number: ++this.#count, time: point?.time, isIncomplete };

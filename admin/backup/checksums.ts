@@ -1,4 +1,4 @@
-// The files by which a backup tells its version, and shows that it is whole.
+// The files that hold a backup's version and its checksums.
 
 import { join } from "@std/path";
 import type { OvidError } from "../../core/error.ts";
@@ -74,7 +74,12 @@ export async function requireWhole(folder: string, onProgress?: OnProgress): Pro
   if (unlisted !== undefined) throw refuse(list, `it has no checksum of ${unlisted}`);
 }
 
-/** @param sums The list of checksums. If it has that of a known version, another text is damage, and no newer version. */
+/**
+ * Checks a backup's version.
+ *
+ * @param sums The list of checksums. If it has that of a known version, another text is damage, and not a newer
+ * version.
+ */
 async function requireKnown(path: string, format: string, sums = ""): Promise<void> {
   const known = Array.from({ length: formatVersions.backup }, (_, index) => markerText(index + 1));
   const { createHash } = await import("node:crypto");

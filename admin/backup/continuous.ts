@@ -25,7 +25,7 @@ const retryMs = { boxes: 200, folder: 10_000 };
 /** How long trouble lasts before its first report, and between later ones. */
 const reportMs = { first: 2000, again: 60_000 };
 
-/** A slow box must not stop the others' writes for long at each point. */
+/** How long a cut waits for boxes that it does not need. A slow box must not stop the others' writes for long. */
 const graceMs = 30;
 
 export interface ContinuousOptions extends RetentionOptions {
@@ -34,7 +34,7 @@ export interface ContinuousOptions extends RetentionOptions {
   readonly onPoint?: ((time: Date) => void) | undefined;
 }
 
-/** Resolves once the signal has stopped it. */
+/** Runs a continuous backup. Resolves once the signal has stopped it. */
 export async function backUpContinuously(
   reach: BackupAccess,
   folder: string,
@@ -71,9 +71,9 @@ class Run {
   /** The name of a new chain must have a later time than this. */
   #lastTime = 0;
   #isDropping = false;
-  /** What the last point lacks. */
+  /** A description of the data that the last point lacks. */
   #losses: string | undefined;
-  /** One for each chain that is being written, and one while chains are dropped. */
+  /** The running tasks: one for each chain that is being written, and one while chains are dropped. */
   readonly #tasks = new Set<Promise<void>>();
 
   constructor(
@@ -135,7 +135,7 @@ class Run {
     this.#tasks.add(task);
   }
 
-  /** Points go on meanwhile, since this may read a whole chain. */
+  /** Drops expired chains in the background, since that may read a whole chain. */
   #dropExpired(): void {
     if (this.#isDropping) return;
     this.#isDropping = true;
@@ -215,7 +215,7 @@ class Run {
   }
 }
 
-/** Tells of long copies, of lasting trouble and of the first point after either. It is silent while all is well. */
+/** Reports long copies, lasting trouble and the first point after either. It is silent while all is well. */
 class Report {
   readonly #onProgress: OnProgress | undefined;
   /** Each point resets these three fields. */

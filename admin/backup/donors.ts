@@ -41,7 +41,7 @@ export class Donors {
     this.#unreadable.set(name, this.#now());
   }
 
-  /** A cut has succeeded. */
+  /** Notes that a cut has succeeded, and resets the failures. */
   confirm(): void {
     for (const [name, at] of this.#unreadable) {
       if (this.#now() > at + unreadableMs) this.#unreadable.delete(name);
@@ -74,7 +74,7 @@ export class Donors {
     return stores.length === 0 || donor === everyReplica || donors.some((id) => id === donor);
   }
 
-  /** Returns whether the group has a donor now. */
+  /** Chooses a group's donor if it needs one. Returns whether it has a donor now. */
   #settle(group: FoundGroup): boolean {
     const choice = this.#choiceOf(group.name);
     const has = (id: Choice["donor"], test: (store: FoundStore) => boolean) =>

@@ -6,7 +6,10 @@ import type { Cursor } from "../../box/operator/backup/protocol.ts";
 /** The journal's records of idempotency keys, work and the index apply without the earlier rows. Those of sessions do not. */
 export const dumpedTables: readonly Table[] = ["meta", "entity", "session"];
 
-/** A scan must end with the last table, where its box waits until it has logged all that the scan has seen. */
+/**
+ * A cursor past all rows. A scan must end with the last table, where its box waits until it has logged all that the
+ * scan has seen.
+ */
 const afterAllRows: Cursor = { table: tables.at(-1) ?? "indexed", from: "\uffff" };
 
 /** The first cursor from this one on that a dump needs. */

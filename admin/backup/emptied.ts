@@ -56,7 +56,7 @@ function presumedDisksOf({ layout }: BackupSurvey, { files }: Point): BackedUpDi
   return layout.filter(({ box }) => files.some((file) => file.box === box));
 }
 
-/** An emptied replica gets its data back, as long as its group has members. */
+/** Whether a group has lost its data. An emptied replica gets them back, as long as its group has members. */
 function isLost({ replicas, members }: FoundGroup, starts: readonly EmptyStart[]): boolean {
   return members === undefined &&
     replicas.some((id) => starts.some(({ agents }) => agents.includes(id)));

@@ -10,11 +10,11 @@ import {
   readGroup,
 } from "../../core/host/journal/journal_format.ts";
 
-/** Takes the next part, after which the file has `left` more bytes at this cut. Returns what is wrong, if anything. */
+/** Checks the next part, after which the file has `left` more bytes at this cut. Returns what is wrong, if anything. */
 export type FileCheck = (part: Uint8Array, left: number) => string | undefined;
 
 /**
- * Undefined for a small file, which its box checks.
+ * The check for a file; undefined for a small file, which its box checks.
  *
  * @param bytes How much of the file an earlier point has.
  */
@@ -41,7 +41,7 @@ function snapshotCheck(generation: number): FileCheck {
   };
 }
 
-/** A cut is always at the end of a group. */
+/** The check for a journal. A cut is always at the end of a group. */
 function journalCheck(generation: number, isAtStart: boolean): FileCheck {
   /** The number of the next group, once that is known. */
   let sequence: number | undefined;

@@ -4,7 +4,7 @@
 import { createHash } from "node:crypto";
 import { loadModules } from "../../box/store/database.ts";
 
-/** A longer value is kept as its hash. */
+/** The longest value that is kept as it is. A longer one is kept as its hash. */
 const plainLengthMax = 64;
 
 export class KnownRows implements Disposable {
@@ -37,7 +37,7 @@ export class KnownRows implements Disposable {
     return this.#encoder.encode(text);
   }
 
-  /** The lines that delete the rows which the scan has not had. */
+  /** The lines that delete the rows that the scan did not find. */
   *deletions(): Generator<Uint8Array, void> {
     const next = this.#database.prepare(
       "select row from known where row > ? and digest != '' order by row limit 4096",

@@ -11,7 +11,7 @@ import { isContinuous, pointsOf, refuseChain } from "./points.ts";
 export interface ListedPoint {
   readonly time: Date;
   readonly chain: string;
-  /** Whether it is the first of its chain. */
+  /** Whether the point is the first of its chain. */
   readonly isFull: boolean;
   /** The size of its pieces since the point before. */
   readonly bytes: number;
@@ -21,12 +21,15 @@ export interface ListedPoint {
 }
 
 export interface BackupListOptions {
-  /** Without it, only missing pieces are found. */
+  /** Whether each piece is read and checked. Otherwise only missing pieces are found. */
   readonly verifies?: boolean;
   readonly onProgress?: OnProgress;
 }
 
-/** @throws {OvidError} `restore.no_point` if the folder is no continuous backup. */
+/**
+ * Lists the points in a folder, and its faults.
+ * @throws {OvidError} `restore.no_point` if the folder is no continuous backup.
+ */
 export async function listPoints(
   folder: string,
   { verifies = false, onProgress }: BackupListOptions = {},

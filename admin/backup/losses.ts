@@ -1,4 +1,4 @@
-// The rows that a backup could not read: it asks the other replicas for them, and keeps track of those that stay lost.
+// Handles the rows that a backup could not read: asks the other replicas for them, and tracks those that stay lost.
 
 import { entryOfData } from "../../core/grid/parts.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
@@ -19,7 +19,7 @@ import type { Point } from "./target.ts";
 
 const decoder = new TextDecoder();
 
-/** A quick test, which spares sound rows from being parsed. Text is searched faster than bytes. */
+/** A quick test for lost rows, so that intact ones need not be parsed. Text is searched faster than bytes. */
 function mayHaveLoss(lines: Uint8Array): boolean {
   const text = decoder.decode(lines);
   return text.includes(lostValue) || text.includes(lostField.slice(1));

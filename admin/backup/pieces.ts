@@ -31,7 +31,7 @@ export interface Chain {
 }
 
 export interface BackupPiece {
-  /** From 1. */
+  /** The piece's number in its chain, from 1. */
   readonly number: number;
   /** The time of the point that this piece ends, if any. */
   readonly time: number | undefined;
@@ -48,7 +48,7 @@ export interface PieceContent {
   /** What is added to each file and store, by its id. */
   readonly parts: readonly (readonly [id: number, bytes: Uint8Array])[];
   readonly point?: StoredPoint | undefined;
-  /** A random name of the run that has written this piece, and that of the piece which it continues. */
+  /** The random ids of the run that wrote this piece, and of the run that wrote the previous one. */
   readonly run?: string | undefined;
   readonly previousRun?: string | undefined;
 }
@@ -58,7 +58,7 @@ const chainPattern = new RegExp(`^chain-${stampPattern.source}$`);
 const incomplete = "-incomplete";
 const piecePattern = new RegExp(`^(\\d{8,})(?:-(${stampPattern.source})(?:${incomplete})?)?\\.gz$`);
 
-/** Some file systems allow no colon in a name. */
+/** A time as part of a file name, without the colons that some file systems forbid. */
 const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]/g, "");
 
 const timeOf = (stamp: string): number => Date.parse(stamp.replace(stampPattern, "$1-$2-$3:$4:$5"));
@@ -80,7 +80,7 @@ export function newChain(folder: string, time: number): Chain {
   return { name, path: join(folder, name), pieces: new Map() };
 }
 
-/** The oldest first. */
+/** The chains in a folder, oldest first. */
 export function chainsIn(folder: string): Chain[] {
   return namesIn(folder).sort().filter(isChainName).map((name) => {
     const path = join(folder, name);
@@ -98,7 +98,7 @@ export function chainsIn(folder: string): Chain[] {
   });
 }
 
-/** Resolves to the size of the file, once that is durable. */
+/** Writes a piece, and resolves to the size of its file once that is durable. */
 export async function writePiece(
   chain: Chain,
   piece: BackupPiece,
@@ -136,7 +136,10 @@ function makeHeadSchema() {
 
 let headSchema: ReturnType<typeof makeHeadSchema> | undefined;
 
-/** @throws {OvidError} `backup.damaged` */
+/**
+ * Reads and checks a piece.
+ * @throws {OvidError} `backup.damaged`
+ */
 export async function readPiece(chain: Chain, number: number): Promise<PieceContent> {
   const piece = chain.pieces.get(number);
   if (piece === undefined) throw missingPiece(chain, number);
@@ -163,8 +166,8 @@ export async function readPiece(chain: Chain, number: number): Promise<PieceCont
 }
 
 /**
- * Like `readPiece`, for all pieces of a point in order. It also refuses a mix of pieces from two copies of a folder, in
- * each of which a backup has gone on.
+ * Like `readPiece`, for all pieces of a point in order. It also refuses a mix of pieces from two copies of a folder
+ * that were continued separately.
  */
 export function pieceReader(chain: Chain): (number: number) => Promise<PieceContent> {
   let lastRun: string | undefined;

@@ -11,7 +11,7 @@ import type { Point } from "./target.ts";
 /** The file that a running continuous backup locks. */
 export const lockName = "lock";
 
-/** Where a point is. */
+/** The location of a point in a chain. */
 export interface PointPlace {
   readonly time: number;
   readonly chain: Chain;
@@ -31,12 +31,12 @@ export function refuseChain(folder: string): void {
   throw gridError("restore.no_point", `Cannot use ${JSON.stringify(folder)}: ${why}`);
 }
 
-/** The oldest first. */
+/** The points of these chains, oldest first. */
 export function pointsOf(chains: readonly Chain[]): PointPlace[] {
   return chains.flatMap(pointsIn).sort((a, b) => a.time - b.time);
 }
 
-/** In the order in which they were made. */
+/** The points of a chain, in the order in which they were made. */
 function pointsIn(chain: Chain): PointPlace[] {
   return [...chain.pieces.values()].flatMap(({ number, time }) =>
     time === undefined ? [] : { time, chain, number }
@@ -95,12 +95,12 @@ export function findPoint(folder: string, chains: readonly Chain[], until = Infi
   throw gridError("restore.no_point", `Cannot use the backup ${JSON.stringify(folder)}: ${why}`);
 }
 
-/** A point stands for a later time until this many points are missing, and at least for `gapMsMin`. */
+/** A point may serve for a later time until this many points have been missed, and for at least `gapMsMin`. */
 const missedPointsMax = 3;
 const gapMsMin = 60_000;
 
 /**
- * Checks that the point of the time `found` has about the data of the time `until`.
+ * Checks that the point at the time `found` is close enough to the time `until`.
  *
  * @throws {OvidError} `restore.no_point` if `until` is in the future, or the backup did not run then.
  */
@@ -130,7 +130,7 @@ export function requireNear(
   );
 }
 
-/** The usual distance between sorted times; 0 for fewer than two. */
+/** The median interval between sorted times; 0 for fewer than two. */
 function medianGapOf(times: readonly number[]): number {
   const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time));
   return gaps.sort((a, b) => a - b)[(gaps.length - 1) >> 1] ?? 0;

@@ -8,7 +8,7 @@ import { removeChain } from "./chain_folder.ts";
 import { type Chain, numbersUpTo, pieceReader, readPiece } from "./pieces.ts";
 import { lastPointOf } from "./points.ts";
 
-/** A smaller change of the time of day does not count as a jump. */
+/** The smallest change of the time of day that counts as a jump. */
 const jumpMsMin = 1000;
 
 export interface RetentionOptions {
@@ -75,7 +75,10 @@ export class Retention {
     }
   }
 
-  /** A later chain seems to replace recent points if it began while the clock was behind. Points of the future do not count. */
+  /**
+   * Whether a chain has a point after `oldest`, though a chain that began while the clock was behind seems to replace
+   * it. Points in the future do not count.
+   */
   #isRecent({ pieces }: Chain, oldest: number): boolean {
     const now = this.#clock.wallNow();
     return pieces.values().some(({ time }) => time !== undefined && oldest < time && time <= now);
@@ -88,7 +91,10 @@ const hasCompletePoint = ({ pieces }: Chain): boolean =>
 const firstTimeOf = ({ pieces }: Chain): number =>
   pieces.values().find(({ time }) => time !== undefined)?.time ?? Infinity;
 
-/** @throws {OvidError} `backup.damaged` */
+/**
+ * Reads and checks all pieces of a chain's last point.
+ * @throws {OvidError} `backup.damaged`
+ */
 async function verify(chain: Chain, signal: AbortSignal | undefined): Promise<void> {
   const last = lastPointOf([chain])?.number ?? 1;
   const { point } = await readPiece(chain, last);

@@ -1,4 +1,4 @@
-// Judges what the boxes of a grid say of themselves: whether they have all of its data between them.
+// Decides from the descriptions of a grid's boxes whether they have all of its data between them.
 
 import { isSameGrid } from "../../core/grid/grid_id.ts";
 import { isMajority } from "../../core/grid/majority.ts";
@@ -7,7 +7,7 @@ import type { BoxId } from "../../core/id.ts";
 import type { Description } from "../../box/operator/backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
 
-/** What each box has said, or why it has not. */
+/** Each box's description, or why it has given none. */
 export type BoxDescriptions<D extends Description = Description> = ReadonlyMap<
   BoxId,
   D | Unavailable
@@ -46,7 +46,9 @@ const isRelated = (a: Description, b: Description): boolean =>
   (a.origin === b.origin ||
     [a, b].some((each) => each.origin === "" && each.replicas.length === 0));
 
-/** The description that counts for the grid: of the boxes that most others go together with, the one with the latest version. */
+/**
+ * The description that counts for the grid: of the boxes compatible with most others, the one with the latest version.
+ */
 export function leadingIn(answers: BoxDescriptions): Description | undefined {
   const members = [...answers.values()].flatMap((each) =>
     each instanceof Unavailable || each.stage === "outside" ? [] : each
@@ -148,7 +150,10 @@ function quorumOf(replicas: Replicas): Replicas {
   return latest.every(({ members }) => isMajority(latest.length, members.length)) ? latest : [];
 }
 
-/** In a restore, the donor takes the entries that it lacks from the others. So their logs must reach back to its checkpoint. */
+/**
+ * The replicas that can be donors. In a restore, the donor takes the entries that it lacks from the others, so their
+ * logs must reach back to its checkpoint.
+ */
 function donorsIn(quorum: Replicas): string[] {
   return quorum
     .filter((donor) =>

@@ -14,20 +14,23 @@ export function makePointSchema() {
     box: text,
     /** The agents whose data no other box has. */
     agents: z.array(text),
-    /** The id of the box's last start on an empty disk; null for none, and undefined if the box has not told. */
+    /** The id of the box's last start on an empty disk; null for none, and undefined if the box has not reported it. */
     emptyStart: text.nullish(),
-    /** The agents whose data went with an earlier disk; undefined for none. */
+    /** The agents whose data were lost with an earlier disk; undefined for none. */
     lost: z.array(text).optional(),
   });
   const store = copied(storePattern).extend({
     owner: text,
-    /** How far the target has its transactions. */
+    /** The position in the store's change log up to which the target has its transactions. */
     position: z.object({ log: text, at: count }),
     /** The rows that no box could read; undefined for none. */
     lost: z.array(z.tuple([z.enum(tables), text]).readonly()).readonly().optional(),
   });
   return z.object({
-    /** By the clock of the backup's machine. It has every write that was acknowledged before, and none that began later. */
+    /**
+     * The point's time, by the backup's clock. It has every write that was acknowledged before, and none that began
+     * later.
+     */
     time: count,
     grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text).readonly() })
       .optional(),
@@ -36,7 +39,7 @@ export function makePointSchema() {
     /** How much the target has of each file, and the CRC-32 of that. */
     files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),
     stores: z.array(store),
-    /** No copy has had this id, or a higher one. */
+    /** The lowest id that no copy has had yet. */
     nextId: count,
   });
 }
@@ -52,10 +55,10 @@ export type Copied = Readonly<Pick<CopiedFile, "id" | "box" | "name">>;
 /** What a point knows of the disk of a box. */
 export type BackedUpDisk = NonNullable<Point["disks"]>[number];
 
-/** Rows are given as whole lines: see box/store/row_lines.ts. */
+/** The place to which a backup writes. Rows are given as whole lines: see box/store/row_lines.ts. */
 export interface BackupTarget {
   append(file: Copied, bytes: Uint8Array): Promise<void>;
-  /** The rows that this id has now will count only if they are written again before the scan ends. */
+  /** Begins a scan. The rows that the store's id has now count only if they are written again before the scan ends. */
   beginScan(store: Copied): Promise<void>;
   /** @param isScan Whether the rows continue the scan. Otherwise they are changes. */
   writeRows(store: Copied, lines: Uint8Array, isScan: boolean): Promise<void>;

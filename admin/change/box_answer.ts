@@ -1,4 +1,4 @@
-// What one box says of its grid to another, and whether that counts for the box that hears it.
+// A box's answer to another about its grid, and whether that answer applies to the asker.
 
 import { z } from "zod";
 import type { EmptyDisk } from "../../agents/birth.ts";
@@ -22,9 +22,9 @@ export type GridClaim = GridId & {
   readonly fingerprint: string;
 };
 
-/** What it adds for a box that asks. */
+/** The fields that a box adds to its claim when another box asks. */
 export type Account = GridClaim & {
-  /** Whether the box that asks has been a part of this grid, and not only of its file. */
+  /** Whether the asker has been a part of this grid, and not only of its file. */
   readonly knows: boolean;
   /** Some names in its grid file. */
   readonly names: readonly string[];
@@ -32,9 +32,9 @@ export type Account = GridClaim & {
   readonly left: readonly string[];
   /** The agents that have data on its disk. */
   readonly stored: readonly string[];
-  /** What it remembers of the disk of the box that asks. */
+  /** The report that the box remembers of the asker's disk. */
   readonly yourDisk?: DiskReport | undefined;
-  /** What it runs, if that is not what the other box has, and no change says so. */
+  /** The version that the box runs, if that differs from the asker's, and no change names it. */
   readonly version?: GridVersion | undefined;
 };
 
@@ -46,13 +46,13 @@ export interface BoxAnswer {
   readonly expects?: boolean | undefined;
   /** See box/journal/origin.ts. */
   readonly restored?: string | undefined;
-  /** What it remembers of the journal of the box that asks. */
+  /** How far the box remembers the asker's journal to have reached. */
   readonly reached?: Reached | undefined;
   /** The grid that the box runs; undefined if it stands by, or has no grid file. */
   readonly grid?: Account | undefined;
   /** The id of the grid that it runs, also without a grid file. */
   readonly gridId?: string | undefined;
-  /** Set if it waits with an empty disk. */
+  /** Set if the box waits with an empty disk. */
   readonly empty?: EmptyDisk | undefined;
 }
 
@@ -63,7 +63,7 @@ const emptySchema = z.object({ disk: z.string(), roster: rosterSchema.exactOptio
 /** Whether a box's id is final. One that has taken no part in a birth may have drawn one of several. */
 export const isSettled = ({ isBorn, hasMet }: GridClaim): boolean => isBorn || hasMet;
 
-/** How many names an account has. */
+/** The most names in an account. */
 const namesMax = 100;
 
 /** The entries of a grid's file, as far as the names of its agents show them. */
@@ -114,7 +114,7 @@ export const versionIn = ({ grid, progress }: BoxAnswer): GridVersion | undefine
   grid && (grid.version ?? progress?.change.to);
 
 /**
- * Whether another box speaks of the grid of this one. An address proves nothing, since it may be a slip of the finger.
+ * Whether another box's answer is about this box's grid. An address proves nothing, since it may be a typo.
  *
  * @param own Undefined if this box has no id yet.
  * @param runs What this box runs, or is about to.

@@ -5,17 +5,19 @@
 import type { BoxId } from "../../core/id.ts";
 import { type ClockTimer, systemClock } from "../../transport/clock.ts";
 
-/** After how long it asks first, and at the latest again. */
+/** The delay before a box first asks, and the longest interval between later questions. */
 const askMs = { least: 2000, most: 60_000 } as const;
 
-/** How often it dials a box of its grid that is down. In a grid of more than {@linkcode pollersMax}, less often. */
+/** How often a box dials a box of its grid that is down. In a grid of more than {@linkcode pollersMax}, less often. */
 const pollMs = 150;
 const pollersMax = 16;
 
 /** How many boxes are asked at a time. */
 const askedMax = 8;
 
-/** At most {@linkcode askedMax} of some boxes. They are spread over the list, in which new ones mostly stand together. */
+/**
+ * A sample of at most {@linkcode askedMax} boxes. It is spread over the list, in which new ones are usually adjacent.
+ */
 export function sampleOf(boxes: readonly BoxId[], round = 0): BoxId[] {
   const step = Math.ceil(boxes.length / askedMax);
   return boxes.filter((_, index) => index % step === round % step);
@@ -26,7 +28,7 @@ export interface GridPollerOptions {
   readonly size: () => number;
   /** The boxes that may know more than this one. */
   readonly unsure: () => readonly BoxId[];
-  /** Those that have been a part of the grid, and are not linked. */
+  /** The boxes that have been a part of the grid, and are not linked. */
   readonly missing: () => readonly BoxId[];
   /** Asks a box, and resolves to whether it has answered. It never rejects. */
   readonly ask: (box: BoxId, told?: string) => Promise<boolean>;
@@ -35,7 +37,7 @@ export interface GridPollerOptions {
 export class GridPoller {
   readonly #options: GridPollerOptions;
   readonly #asking = new Map<BoxId, Promise<void>>();
-  /** A box that has answered is up, and need not be polled for a while. */
+  /** When each box last answered. Such a box is up, and need not be polled for a while. */
   readonly #answeredAt = new Map<BoxId, number>();
   #askTimer: ClockTimer | undefined;
   #pollTimer: ClockTimer | undefined;
@@ -72,7 +74,7 @@ export class GridPoller {
     });
   }
 
-  /** The link to a box has ended. */
+  /** Resumes polling a box whose link has ended. */
   lost(box: BoxId): void {
     this.#answeredAt.delete(box);
     this.poll();

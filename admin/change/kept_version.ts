@@ -1,5 +1,6 @@
-// Finds the version that a box must go on with, because its grid file would separate an agent from its data. The rule is in
-// agents/config_agent/displaced.ts. This file gathers the evidence: from the boxes that run, and from the data folders.
+// Finds the version that a box must keep running, because its grid file would separate an agent from its data. The rule
+// is in agents/config_agent/displaced.ts. This file gathers the evidence: from the boxes that run, and from the data
+// folders.
 
 import { join } from "@std/path";
 import {
@@ -26,20 +27,20 @@ import { type BoxAnswer, versionIn } from "./box_answer.ts";
 export interface Kept {
   readonly version: GridVersion;
   readonly displaced: readonly Displaced[];
-  /** Whether a running box has told of it. */
+  /** Whether a running box has reported this version. */
   readonly isHeard: boolean;
 }
 
 export interface KeptOptions {
   /** The versions that the data on this machine have run last. */
   readonly stored: readonly GridVersion[];
-  /** What they have run since, if an edit by hand has followed the last change. */
+  /** The version that those data have run since, if an edit by hand has followed the last change. */
   readonly edited?: GridVersion | undefined;
-  /** Only of boxes of the same grid. */
+  /** The answers of the running boxes of the same grid. */
   readonly heard: readonly BoxAnswer[];
   /** The box that is about to start, and the agents that have data on its disk. */
   readonly own?: { readonly box: BoxId; readonly agents: ReadonlySet<AgentId> } | undefined;
-  /** The agents that had data on each box when it last told of that. */
+  /** The agents that had data on each box at its last report. */
   readonly reported: Holdings;
   /** Whether the folders of the boxes are in the default place. */
   readonly isAtHome: boolean;
@@ -59,7 +60,7 @@ export function withTold(reported: Holdings, heard: readonly BoxAnswer[]): Holdi
   return new Map([...reported, ...told]);
 }
 
-/** Undefined if the boxes may run the file. */
+/** The version that the boxes must keep; undefined if they may run the file. */
 export async function findKeptVersion(
   file: LoadedGrid,
   options: KeptOptions,
@@ -96,14 +97,14 @@ async function displacedIn(
     runFile: heard.filter((each) => each.grid?.fingerprint === fingerprint).map(({ box }) => box),
   };
   const { isInUse, hasData } = evidenceOf(findings);
-  // Mostly this spares reading the journals.
+  // This first check usually avoids reading the journals.
   const suspicion = { ...noEvidence, isInUse, hasData: isAtHome ? () => true : hasData };
   if (displacedBy(grid, running, definitions, suspicion).length === 0) return [];
   const disks = new Map<BoxId, ReadonlySet<AgentId>>();
   for (const box of isAtHome ? new Set([...running.boxes, ...grid.boxes]) : []) {
     const journal = join(dataFolder(path, box), "journal");
     if (box === own?.box || !isFolder(journal)) continue;
-    // A box reports itself what is wrong with its journal.
+    // Each box reports the faults of its own journal.
     const images = await readData(realFiles, journal).catch(() => undefined);
     if (images !== undefined) disks.set(box, new Set(images.keys()));
   }

@@ -1,4 +1,4 @@
-// What in the present condition of a box would keep a change from ending: data that it cannot supply, or has no room for.
+// Finds what would keep a box from finishing a change: data that it cannot supply, or has no room for.
 
 import type { ChangePlan } from "../../core/config/change/plan.ts";
 import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
@@ -14,7 +14,9 @@ type Condition = Pick<StewardedBox, "host" | "storeTroubleOf">;
 const isReplica = ({ attrs, type }: AgentEntry): boolean =>
   attrs["replicas"] !== undefined && type !== "vr_client" && roleOf(type) !== "reconfigurer";
 
-/** Another replica may stand in for this one, so the program that applies the change judges all boxes together. */
+/**
+ * One box's obstacles. Another replica may stand in, so the program that applies the change judges all boxes together.
+ */
 export function sourceObstaclesOf(
   plan: ChangePlan,
   box: BoxId,

@@ -1,5 +1,5 @@
-// What a box checks before a change is proposed. Once that is agreed it only goes forward, and a box that could not enter
-// a stage would hold up all others.
+// The checks that a box makes before a change is proposed. An agreed change cannot be undone, and a box that could not
+// enter a stage would hold up all others.
 
 import type { LoadedType } from "../../box/start/loader.ts";
 import { dirname, join } from "@std/path";
@@ -23,7 +23,7 @@ import { type BoxFolder, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
 import { type CodeHashes, differingModules, hashesOnDisk } from "../code_hashes.ts";
 
-/** A box that is asked. */
+/** A box that is asked to prepare for a change. */
 export interface Preparing extends BoxFolder, DeployOptions {
   readonly stages: Stages;
   readonly journal: Pick<Journal, "read">;

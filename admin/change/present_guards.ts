@@ -1,5 +1,5 @@
-// A box that cannot run its edited grid file goes on with another version, to keep agents with their data. Who may reach
-// those agents is still decided by the file: otherwise a token that was replaced there would stay valid.
+// A box that cannot run its edited grid file keeps running another version, to keep agents with their data. Who may
+// reach those agents is still decided by the file: otherwise a token that was replaced there would stay valid.
 
 import { supersedes } from "../../agents/config_agent/starting.ts";
 import type { ChangeProgress, GridVersion } from "../../core/grid/change.ts";
@@ -71,7 +71,7 @@ function fileOrTypeOf(agent: string, { grid, types }: LoadedGrid): string | unde
 }
 
 /**
- * Call this before the version is loaded, since that runs its plugins.
+ * Checks a version's sandboxes. Call it before the version is loaded, since that runs its plugins.
  *
  * @throws {OvidError} `start.failed` if the version would run a plugin without the sandbox that the file gives it.
  */

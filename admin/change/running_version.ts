@@ -22,7 +22,7 @@ export interface RunningVersion {
   readonly loaded: LoadedGrid;
   /** The boxes that must run. Of those that the file lacks, only the ones on this machine. */
   readonly boxes: readonly BoxId[];
-  /** Whether the boxes go by their data, and not by the file. */
+  /** Whether the boxes run the version in their data, and not that of the file. */
   readonly isChanged: boolean;
 }
 

@@ -22,7 +22,7 @@ export interface BoxFolder {
   readonly folder: string;
 }
 
-/** Lets the replicas begin that a change founds on this box. */
+/** Lets the replicas that a change founds on this box begin their groups. */
 export function founding(
   deployment: Deployment,
   { founded }: BoxStage,
@@ -32,7 +32,9 @@ export function founding(
   return { ...deployment, grid };
 }
 
-/** Whether a change leads on from what a box has run. Only then have the agents that it lacks now been removed on purpose. */
+/**
+ * Whether a change descends from what a box has run. Only then were the agents that it now lacks removed on purpose.
+ */
 export function leadsOn(progress: ChangeProgress, from: ChangeProgress | GridVersion): boolean {
   if (!("change" in from)) return descendsFrom(progress, from.fingerprint);
   const { to, id } = from.change;
@@ -86,7 +88,7 @@ export async function pastOf(
   return { agents, isSuperseded: leadsOn(progress, entered.progress) };
 }
 
-/** Whether an agent has stored what anybody could miss. A replica that has only waited has not, nor has its client. */
+/** Whether an agent has stored data that matter. A replica that has only waited has not, nor has its client. */
 export async function hasOwnData(
   journal: Pick<Journal, "read">,
   entry: AgentEntry,

@@ -32,7 +32,7 @@ export interface BoxStage {
   readonly discarded: readonly AgentId[];
 }
 
-/** Two versions with their code, and the way from one to the other. */
+/** Two versions with their code, and the plan from one to the other. */
 export interface LoadedChange {
   readonly from: LoadedGrid;
   readonly to: LoadedGrid;
@@ -63,12 +63,12 @@ export class Stages {
     this.#imported = new Set(own.types.values().flatMap(({ file }) => file ? [file] : []));
   }
 
-  /** The box has begun to run these types. */
+  /** Notes that the box has begun to run these types. */
   run({ grid, types }: LoadedGrid): void {
     if (grid.agents.size > 0) this.#running = new Map(types);
   }
 
-  /** The box has reloaded a type. */
+  /** Notes that the box has reloaded a type. */
   replaced(type: string, { definition, sandboxed, source }: Replacement): void {
     const code = sandboxed ? { sandboxed } : source && { plugin: { definition, source } };
     const loaded = { file: this.#running.get(type)?.file, definition, ...code };
@@ -119,7 +119,7 @@ export class Stages {
   }
 
   /**
-   * Lets the next change read the files of plugins that do not run again. Somebody may have mended them after a refusal.
+   * Lets the next change read the files of plugins that do not run again. Somebody may have fixed them after a refusal.
    *
    * @param isIdle Whether the box runs no agent.
    */
@@ -174,7 +174,9 @@ export class Stages {
     };
   }
 
-  /** The types of parts are made for the grid that they are in. */
+  /**
+   * Adds the code of these versions to a stage's grid. The types of parts are made anew, since they depend on the grid.
+   */
   async #withCode(grid: Grid, versions: readonly LoadedGrid[]): Promise<LoadedGrid> {
     const wholes = versions.flatMap(({ types }) => [...types])
       .filter(([type]) => roleOf(type) === undefined);

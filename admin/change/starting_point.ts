@@ -44,17 +44,17 @@ export interface StartingPoint {
    * agent.
    */
   readonly runs: StartSource;
-  /** Why it does not run a file that was edited by hand. */
+  /** The version that the box keeps in place of a file that was edited by hand, and why. */
   readonly kept?: Kept | undefined;
-  /** What a running box of its grid has said of that. */
+  /** The account that a running box of the same grid has given. */
   readonly account?: Account | undefined;
-  /** What all running boxes of its grid that it has asked have said. */
+  /** The answers of all running boxes of the same grid that were asked. */
   readonly heard: readonly BoxAnswer[];
   /** The data of its config agent. */
   readonly stored: Readonly<Stored>;
-  /** Whether their progress comes from another box, and is not on the disk yet. */
+  /** Whether `stored.progress` comes from another box, and is not on the disk yet. */
   readonly isLearned: boolean;
-  /** Whether it has been started to join a grid that lacks it. */
+  /** Whether the box has been started to join a grid that lacks it. */
   readonly waits: boolean;
   /** A running box whose grid lacks this one. */
   readonly stranger?: BoxId | undefined;
@@ -129,7 +129,7 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
   return { ...found, ...choice, ...isKept && { kept } };
 }
 
-/** A box that has data, and that the running version lacks, can neither keep that version nor stand by. */
+/** Refuses to start a box that has data, and that the running version lacks: it can neither keep that nor stand by. */
 function requireNoCopy(starting: Starting, { displaced }: Kept): void {
   const own = new Set(dataAgentsOf(starting).map(({ id }) => entryOfData(id)));
   const copied = displaced.find(({ name }) => own.has(name));
@@ -141,7 +141,7 @@ function requireNoCopy(starting: Starting, { displaced }: Kept): void {
   );
 }
 
-/** What the boxes that run say, as far as the starting box needs to know. */
+/** Asks the running boxes, if the starting box needs to. */
 async function askOthers(starting: Starting, progress?: ChangeProgress): Promise<BoxAnswer[]> {
   const { box, file: { grid }, record, ask } = starting;
   const known = progress ? boxesOfChange(progress.change) : record?.version.boxes as BoxId[] ?? [];
@@ -151,13 +151,13 @@ async function askOthers(starting: Starting, progress?: ChangeProgress): Promise
   return answers.flatMap((each) => each === undefined || each.empty ? [] : each);
 }
 
-/** A box that hears what others know. */
+/** A box that asks others what they know. */
 export interface AskingBox extends Pick<Starting, "box" | "version" | "folder"> {
   readonly progress: ChangeProgress | undefined;
   readonly hasNoData: boolean;
 }
 
-/** The latest change that a box has missed, as told by boxes whose data go together with its own. */
+/** The latest change that a box has missed, according to boxes whose data are compatible with its own. */
 export function newsIn(heard: readonly BoxAnswer[], asking: AskingBox): ChangeProgress | undefined {
   const { box, version, folder, progress: own, hasNoData } = asking;
   if (heard.every(({ progress }) => progress === undefined)) return undefined;
@@ -173,8 +173,8 @@ const dataAgentsOf = ({ box, file: { grid, definitions } }: Starting): AgentEntr
   withData(grid, definitions).filter((each) => each.box === box);
 
 /**
- * A box that has run this very file, and has data for all of its agents, starts at once. If it has missed a change, it
- * hears of it later.
+ * Whether a starting box must ask the others. One that has run this very file, and has data for all of its agents,
+ * starts at once. If it has missed a change, it hears of it later.
  */
 function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
   const { box, file: { grid, definitions }, version, images, record, join } = starting;
@@ -194,7 +194,7 @@ function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
   return !mayHaveGoOvid(grid) && (isEdited || isEmpty || !fits);
 }
 
-/** What the boxes in the folder of a grid have entered. Those that have left may outlive the data of all others. */
+/** The stages that the boxes in a grid's folder have entered. Removed boxes, whose folders may linger, are skipped. */
 export function enteredIn(folder: string): BoxAnswer[] {
   return journalsIn(folder).flatMap((journal) => {
     const { box, progress } = ifPermitted(() => readEntered(journal)) ?? {};

@@ -41,7 +41,7 @@ export interface BoxInChange extends StoredBox {
 }
 
 export interface StoredVersion {
-  /** The latest that any box knows of; undefined if the grid was never changed. */
+  /** The latest progress that any box knows of; undefined if the grid was never changed. */
   readonly progress: ChangeProgress | undefined;
   readonly boxes: readonly BoxInChange[];
 }

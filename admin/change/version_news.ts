@@ -1,4 +1,4 @@
-// What the log of a box says about the versions of its grid.
+// A box's log messages about the versions of its grid.
 
 import { join } from "@std/path";
 import type { Displaced } from "../../agents/config_agent/displaced.ts";
@@ -37,7 +37,7 @@ export function describeStage(progress: ChangeProgress, box: BoxId, own?: GridVe
   return `${own.file} is older than the running grid: this box ${runs}`;
 }
 
-/** What a starting box says; undefined if its grid was never changed. */
+/** The log message of a starting box; undefined if its grid was never changed. */
 export function describeStartingPoint(
   { runs, stored: { progress }, isLearned, waits, stranger }: StartingPoint,
   box: BoxId,
@@ -85,7 +85,7 @@ export function describeKept({ version, displaced }: Kept, number: number, path:
     `So the grid goes on as ${nameVersion(number, version.fingerprint)}. ${advice}`;
 }
 
-/** What a box says of another one that has data in other places. */
+/** The objection to a box that has data in other places. */
 export function describeDispute(
   peer: BoxId,
   other: GridClaim,
@@ -96,7 +96,7 @@ export function describeDispute(
     'both copies may acknowledge writes. Stop one of the two boxes, and read "Two copies" in docs/reference/recovery.md';
 }
 
-/** What a box with the journal `folder` says of one of another grid. */
+/** The objection of a box with the journal `folder` to a box of another grid. */
 export function describeForeign(peer: BoxId, folder: string): string {
   return `ignores all mail from ${peer}: the data of that box belong to another grid. ` +
     "Check its address and its data folder. If the two grids are to become one, " +

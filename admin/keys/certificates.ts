@@ -1,7 +1,7 @@
 // Makes the certificates of a grid: an authority, and what it signs.
 
 import { isIP } from "node:net";
-// The library below needs it.
+// The certificate library below needs this polyfill.
 import "reflect-metadata";
 import {
   AuthorityKeyIdentifierExtension,
@@ -90,7 +90,7 @@ export async function certify(
   return { cert: `${certificate.toString("pem")}\n`, key: await exportKey(keys.privateKey) };
 }
 
-/** What a certificate says; undefined if `pem` is not one. */
+/** Parses a certificate; undefined if `pem` is not one. */
 export function readCertificate(
   pem: string,
 ): { identity: Identity | undefined; notBefore: Date; hosts: string[] } | undefined {

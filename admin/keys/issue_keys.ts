@@ -20,7 +20,7 @@ import {
 } from "./security.ts";
 
 const dayMs = 86_400_000;
-/** Clocks of other machines may be behind. */
+/** How far a certificate is backdated, since the clocks of other machines may be behind. */
 const earlierMs = 3_600_000;
 
 /** Where the master port and the HTTP ports of a box listen by default, whatever the address of the box is. */
@@ -151,7 +151,7 @@ function gatewayHosts(grid: Grid, box: string): string[] {
   return hosts.map(String).filter((host) => host !== "0.0.0.0" && host !== "::");
 }
 
-/** Says so if a certificate that is kept lacks a name of a gateway. Boxes still accept it. */
+/** Warns if a certificate that is kept lacks a name of a gateway. Boxes still accept it. */
 function warnOfHosts({ nameOption, warn }: KeyFiles, cert: string, hosts: readonly string[]): void {
   const named = readCertificate(Deno.readTextFileSync(cert))?.hosts ?? [];
   const lacking = hosts.filter((host) => !named.includes(host)).join(", ");

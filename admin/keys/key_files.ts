@@ -8,7 +8,7 @@ import { describeFileError } from "../files.ts";
 import { authorityKeyOf, securityFiles } from "./security.ts";
 import type { CheckedGrid } from "../load.ts";
 
-/** Where the certificates of a grid are, and how to speak of them. */
+/** The location of a grid's certificates, and where warnings about them go. */
 export interface KeyFiles extends CheckedGrid {
   readonly security: GridSecurity;
   readonly warn: (text: string) => void;

@@ -62,7 +62,9 @@ function identityAt(path: string): Identity | undefined {
   return readCertificate(unlessThrown(() => textIfThere(path)) ?? "")?.identity;
 }
 
-/** A path may begin in the present folder, or as in the grid file, in the folder of that. */
+/**
+ * Whether `given` names one of an owner's files. A path may be relative to the current folder, or to the grid file's.
+ */
 function hasFile({ path, security }: KeyFiles, { file }: Owner, given: string): boolean {
   const { cert, key } = securityFiles(path, security, file);
   const paths = [resolve(given), resolve(dirname(path), given)];

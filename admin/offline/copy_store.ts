@@ -18,7 +18,10 @@ export interface CopyStoreOptions extends ReadStoreOptions {
   readonly isFromBackup?: boolean | undefined;
 }
 
-/** @throws {OvidError} `store.corrupt` if the store is damaged, or does not fit the image. */
+/**
+ * Copies the store `name` of an image into `folder`.
+ * @throws {OvidError} `store.corrupt` if the store is damaged, or does not fit the image.
+ */
 export async function copyStore(
   image: DurableImage,
   name: string,
@@ -64,7 +67,7 @@ function readyFileOf(image: DurableImage, name: string): string | undefined {
   return isCurrent && isWhole ? view.path : undefined;
 }
 
-/** Yields the bytes so far. `Deno.copyFile` would also copy the mode of a read-only backup. */
+/** Copies a file, and yields the bytes so far. `Deno.copyFile` would also copy the mode of a read-only backup. */
 function* copyFile(from: string, to: string): Generator<number, void> {
   using source = Deno.openSync(from);
   using target = Deno.openSync(to, { write: true, createNew: true, mode: 0o644 });

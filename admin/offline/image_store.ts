@@ -61,7 +61,8 @@ export async function readStore(
   const view = viewOf(image, name, open);
   requireInStep(image, view, name);
   const { entities, damage, hasOwned } = readMeta(view, name);
-  // A replica that has gone on without a damaged entity may have only right checksums. A copy marks such entities as lost.
+  // A replica that has continued without a damaged entity may have only valid checksums. A copy marks such entities as
+  // lost.
   if (copy === undefined && damage !== undefined) throw new OvidError("store.corrupt", damage);
   const tell = sometimes(onProgress);
   const pause = inStretches();

@@ -5,7 +5,9 @@ import { ifThere } from "../../box/if_there.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { type GridRecord, readGridRecord } from "../../box/journal/grid_record.ts";
 
-/** How the folder is named in which a restore prepares the data of all boxes. A kill or a power cut leaves it behind. */
+/**
+ * The prefix of the folder in which a restore prepares the data of all boxes. A kill or a power cut leaves it behind.
+ */
 export const restoreDraftPrefix = ".restored-";
 
 export function foldersIn(path: string): string[] {
@@ -21,7 +23,7 @@ export const journalsIn = (folder: string): string[] =>
   foldersIn(folder).map((each) => join(each, "journal"));
 
 /**
- * What those journals say of their grid: the latest versions first, and of those the ones of boxes that run.
+ * The grid records of the journals in a folder: the latest versions first, and of those the ones of running boxes.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

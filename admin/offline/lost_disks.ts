@@ -6,7 +6,7 @@ import { nameAgents } from "../../core/grid/parts.ts";
 /**
  * A sentence for each loss that the box of one of these journals has recorded, and no operator has accepted.
  *
- * @param matters Selects the agents and parts to tell of. Default: all.
+ * @param matters Selects the agents and parts to report. Default: all.
  */
 export function describeLostDisks(
   journals: readonly string[],

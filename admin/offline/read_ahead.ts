@@ -59,7 +59,7 @@ function valueIn(batch: Batch, key: string): string | null | undefined | typeof 
   return row?.[0] === key ? row[1] : undefined;
 }
 
-/** With a `count` of 0, at the end of the table or near damage, the batch says to read the row alone. */
+/** Reads a batch. With a `count` of 0, at the end of the table or near damage, it says to read the row alone. */
 function readBatch(view: StoreReader, table: Table, from: string, count: number): Batch {
   try {
     const rows = count === 0 ? [] : view.rows(table, from, { ...usualBatch, rows: count });

@@ -11,7 +11,7 @@ import { storeInUse } from "./image_store.ts";
 /** How many characters of records are written at once. */
 const stretchLength = 4 * 1024 * 1024;
 
-/** Resolves when all of them are on the disk, in the journal `folder`. */
+/** Writes the images to the journal `folder`, and resolves when all are on disk. */
 export async function writeImages(
   folder: string,
   images: ReadonlyMap<AgentId, DurableImage>,

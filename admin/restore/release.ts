@@ -81,7 +81,7 @@ export async function releaseGrid(
       );
   }));
   if (failures.length > 0) throw failure(failures);
-  // The boxes that are down learn of the release from these.
+  // The boxes that are down learn of the release from the boxes that record it here.
   await Promise.all(restored.boxes.map((box) =>
     tellReleased(reach, box, timeoutMs)
       .catch((error) => failures.push(`box ${box}: ${messageOf(error)}`))

@@ -75,13 +75,18 @@ export async function requireSameMeaning(
   return inherited;
 }
 
-/** A group may have other members than in the backup. */
+/**
+ * The backup's data for an entry, by its id or else its agent, since a group may have other members than in the backup.
+ */
 function sourceOf(entry: AgentEntry, sources: readonly Source[]): Source | undefined {
   return sources.find(({ id }) => id === entry.id) ??
     sources.find(({ id, writer }) => writer.of && entryOfData(id) === agentNameOf(entry));
 }
 
-/** Steps are removed from the oldest on. If `durable` is a function, an agent without any refuses older data by itself. */
+/**
+ * Whether the code may lack an `upgrade` step for stored data. Steps are removed from the oldest on. If `durable` is a
+ * function, an agent without any steps refuses older data by itself.
+ */
 function mayLackStep(stored: number, { version, shapes, steps = [] }: Meaning): boolean {
   const [first] = steps;
   if (first === undefined) return stored < version && shapes?.[stateSubject] !== undefined;

@@ -14,7 +14,7 @@ import type { RunnableGrid } from "../load.ts";
 
 type Running = Pick<RunnableGrid, "grid" | "definitions">;
 
-/** The boxes that store what somebody could miss. */
+/** The boxes that store data that matter. */
 export function dataBoxesOf({ grid, definitions }: Running): BoxId[] {
   const boxes = new Set(withData(grid, definitions).map(({ box }) => box));
   return grid.boxes.filter((box) => boxes.has(box));

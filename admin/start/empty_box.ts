@@ -31,7 +31,7 @@ import { type WaitingBox, WaitingPort } from "./waiting_port.ts";
 /** The pause between two rounds of questions: at first, and once the box has waited for a while. */
 const roundMs = { least: 40, most: 250 } as const;
 
-/** How long a box waits without a word. Boxes that start together mostly need less. */
+/** How long a box waits before it logs that. Boxes that start together usually need less. */
 const quietMs = 2000;
 
 /** A box that is about to start with an empty disk. */
@@ -48,10 +48,10 @@ export interface EmptyStartOptions {
   /** Whether the box ends rather than wait for `ovid init`. */
   readonly givesUp: boolean;
   readonly log: BoxLog;
-  /** Ends the wait with its reason. */
+  /** Aborts the wait, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   readonly ask: (box: BoxId, told?: string) => Promise<BoxAnswer | undefined>;
-  /** What the answer of a running box amounts to; undefined if it does not count. */
+  /** Interprets the answer of a running box; undefined if it does not count. */
   readonly readRunning: (answer: BoxAnswer) => RunningAnswer | undefined;
   /** Called before the box listens. Returns where, and adds to `opened` what is to close afterwards. */
   readonly open: (opened: AsyncDisposableStack) => readonly BoxPort[];

@@ -25,11 +25,11 @@ import { hasStarted, homesOf, isVeryFirstStart, orphanAbove } from "./started_gr
 
 const manual = '(see "Begin empty" in docs/reference/recovery.md)';
 
-/** How a grid is started, as far as that says whether it is new. */
+/** The options of a start that decide whether a grid counts as new. */
 export interface Occasion {
   /** See `StartBoxOptions`. */
   readonly isNew?: boolean | undefined;
-  /** Whether a developer runs it, who deletes data as a matter of course. */
+  /** Whether a developer runs the grid, and so deletes data as a matter of course. */
   readonly isDevelopment?: boolean | undefined;
   /** The data folder, if that is not the default one. */
   readonly dataFolder?: string | undefined;
@@ -132,10 +132,10 @@ export interface FirstStart extends Occasion, Pick<EmptyStartOptions, "open" | "
 }
 
 /**
- * Waits until a box may run. Resolves to "alone" if it begins empty without its peers, and to
- * undefined if it has data, needs none, or is to join a grid.
+ * Waits until a box may run. Resolves to "alone" if it begins empty without its peers, and to undefined if it has data,
+ * needs none, or is to join a grid.
  *
- * @throws {OvidError} `start.failed` if it has lost its data, and no other box could take it in.
+ * @throws {OvidError} `start.failed` if it has lost its data, and no other box could help it rejoin.
  */
 export async function admitBox(
   loaded: LoadedGrid,
@@ -184,7 +184,9 @@ export function recordAdmission(
   writeBirthRecord(folder, { disk: record.disk, roster, gridId: bornAs, begins });
 }
 
-/** A box without data runs from its first moment, so it knows the asker only once the two have met. */
+/**
+ * Interprets a running box's answer. A box without data runs at once, so it knows the asker only once the two have met.
+ */
 function runningGridIn(
   answer: BoxAnswer,
   file: Parameters<typeof isOfOwnGrid>[2],

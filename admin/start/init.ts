@@ -18,7 +18,7 @@ type State = { readonly empty: EmptyDisk } | { readonly runs: true } | { readonl
 export interface InitOptions {
   readonly reach: Pick<BackupAccess, "transport" | "addresses">;
   readonly timeoutMs: number;
-  /** Is told what the command waits for, whenever that changes. */
+  /** Called with what the command waits for, whenever that changes. */
   readonly onProgress: (text: string) => void;
 }
 

@@ -1,6 +1,6 @@
-// Decides which replicas of a box may begin their groups: those that it had at its grid's birth, and
-// those of a group that an edit of the grid file or a restore has added. Any other replica without
-// data may have lost them, and waits until its group takes it in.
+// Decides which replicas of a box may begin their groups: those that it had at its grid's birth, and those of a group
+// that an edit of the grid file or a restore has added. Any other replica without data may have lost them, and waits to
+// rejoin its group.
 
 import { join } from "@std/path";
 import { asLost, asNew, foundersOf, replicasIn } from "../../agents/new_group.ts";
@@ -104,7 +104,7 @@ export async function beginReplicas(
 ): Promise<Grid> {
   const replicas = replicasIn(grid, definitions);
   const here = replicas.filter((replica) => replica.box === box);
-  // No group can take in its only replica. That begins, and after a lost disk its box refuses calls.
+  // The only replica of a group has nobody to rejoin. It begins anyway, and after a lost disk its box refuses calls.
   const sole = isChanging ? [] : soleReplicasOf({ grid, definitions });
   const isLost = (replica: AgentEntry) =>
     !sole.includes(replica) &&
@@ -113,7 +113,7 @@ export async function beginReplicas(
   const allowed = [...allowedIn(record, number), ...sole.map(({ id }) => id)];
   let beginning = here.filter((replica) => allowed.includes(replica.id) && !isLost(replica));
   if (beginning.some(({ id }) => images.has(id))) {
-    // This module brings VR, Paxos and Gobby's machine with it.
+    // Loaded late, since this module imports VR, Paxos and Gobby's machine.
     const { hasTakenPart } = await import("../../agents/stored_replica.ts");
     beginning = beginning.filter((replica) => !hasTakenPart(replica, definitions, images));
   }

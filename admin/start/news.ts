@@ -1,4 +1,4 @@
-// What the log of a box says about the groups of its agents.
+// A box's log messages about the groups of its agents.
 
 import { standingBy } from "../../agents/new_group.ts";
 import type { OptionNamer } from "../../core/text/option_name.ts";
@@ -10,13 +10,13 @@ const changes: ReadonlyMap<string, string> = new Map([
   ["agent.upgraded", "has taken its group to the new version"],
   ["paxos.leads", "leads its group now"],
   ["vr.view_change.completed", "leads its group now"],
-  // After the warning of a replica that waits to be taken in, this says that it was.
+  // After the warning that a replica waits to rejoin, this says that it has.
   ["paxos.reconfigured", "knows the new members of its group"],
   ["vr.reconfigured", "knows the new members of its group"],
   ["vr.epoch_learned", "knows the new members of its group"],
 ]);
 
-/** The options that let a box log these changes, and replicas that wait to be taken in. */
+/** The options that let a box log these changes, and replicas that wait to rejoin. */
 export function groupNews(
   nameOption: OptionNamer,
 ): Pick<BoxOptions, "news" | "warnings" | "nameOption"> {

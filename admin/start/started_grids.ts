@@ -13,7 +13,7 @@ import { gridFolder, namedAfter, realOf, stateFolder } from "../folders.ts";
 /** The place of an absolute path in the tree. A path of Windows has a colon. */
 const entryOf = (path: string): string => join(stateFolder(), "grids", path.replace(":", ""));
 
-/** A grid file behind a link `current`, or one that was applied, has a second default folder. */
+/** The default folders of a grid file. One behind a link `current`, or one that was applied, has a second. */
 export const homesOf = (gridFile: string): string[] => [namedAfter(gridFile), gridFolder(gridFile)];
 
 /** Whether a grid has run with one of these default folders, whichever folder it was given. */
@@ -41,7 +41,9 @@ export function orphanAbove([home = ""]: readonly string[]): string | undefined 
     .find((each) => each !== home && isFolder(each) && !isLink(each) && lacksFile(each));
 }
 
-/** A box must also run for a user without a writable home. */
+/**
+ * Records that a grid has started. Errors are ignored, since a box must also run for a user without a writable home.
+ */
 export function rememberStart(homes: readonly string[], gridFile?: string): void {
   unlessThrown(() => {
     const text = gridFile !== undefined && exists(gridFile) ? resolve(gridFile) : "";

@@ -14,7 +14,7 @@ import { formatFrame, type Hello, parseFrame } from "../../transport/wire.ts";
 import { wireVersion } from "../../transport/wire_version.ts";
 import { rosterSchema } from "../change/box_answer.ts";
 
-/** How the refusal of a box begins that waits with an empty disk. A refusal has no kind on the wire. */
+/** The start of the refusal by a box that waits with an empty disk. A refusal has no kind on the wire. */
 export const waitsEmpty = "it runs no agent yet: it ";
 
 /** How long a caller may take for its hello, and how long that may be. */
@@ -29,9 +29,9 @@ export interface WaitingBox {
   disk(): EmptyDisk;
   /** Why it waits, in words. */
   reason(): string;
-  /** Another box has asked, and says that it listens at `told`. */
+  /** Called when another box has asked, and says that it listens at `told`. */
   asked(by: BoxId, told: string | undefined): void;
-  /** `ovid init` has sent a roster. */
+  /** Called when `ovid init` has sent a roster. */
   offered(roster: Roster): void;
 }
 

@@ -17,7 +17,7 @@ const linesMax = 30;
 export class BoxProcess {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
-  /** The end of its log. */
+  /** The last lines of the box's log. */
   readonly lines: string[] = [];
   /** How it has ended, in words; undefined while it runs. */
   end: string | undefined;
@@ -41,7 +41,7 @@ export class BoxProcess {
     }).then((end) => void (this.end = end));
   }
 
-  /** Undefined unless it runs. */
+  /** The process id; undefined unless the box runs. */
   get processId(): number | undefined {
     return this.end === undefined ? this.#child.pid : undefined;
   }

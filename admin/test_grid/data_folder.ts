@@ -28,7 +28,7 @@ export class DataFolder {
     this.#shell.unref();
   }
 
-  /** Names all processes that write to it. */
+  /** Tells the shell which processes write to the folder. */
   setWriters(processIds: readonly number[]): void {
     this.#shell.stdin.write(`${processIds.join(" ")}\n`);
   }

@@ -14,7 +14,7 @@ import { gridError } from "../error.ts";
 import { inspectGrid, refused } from "../grid_file.ts";
 
 export interface LocalGrid {
-  /** As it was written. */
+  /** The grid as it was written. */
   readonly grid: Grid;
   readonly text: string;
   /** The new address of each box. */
@@ -26,7 +26,7 @@ export interface LocalGrid {
 
 const host = "127.0.0.1";
 
-/** The system picks only single ports. Rows lie below those that it gives to outgoing connections. */
+/** The range for runs of consecutive ports, which the system cannot pick. It lies below the ephemeral ports. */
 const rowPorts = { from: 24_000, below: 32_768 };
 const rowTriesMax = 50;
 
@@ -49,7 +49,7 @@ export async function localGrid(path: string): Promise<LocalGrid> {
       row.map((box, at) => [box, `${host}:${(firsts[index] ?? 0) + at}`])
     ),
   );
-  // Edits of the text leave long numbers their digits.
+  // Edit the text, since parsing it would round long numbers.
   let text = file.text.replaceAll(
     /"((?:[^"\\]|\\.)*)"/g,
     (_, inner) => `"${addresses.get(findBox(grid, inner) ?? "") ?? inner}"`,
@@ -69,7 +69,7 @@ export async function localGrid(path: string): Promise<LocalGrid> {
   return { grid, text, addresses, gateways, homes };
 }
 
-/** The boxes in rows that must keep consecutive ports, since entries with a "count" span them. */
+/** The runs of boxes that must keep consecutive ports, since entries with a "count" span them. */
 function rowsOfBoxes({ boxes }: Grid, { agents }: Draft): BoxId[][] {
   const next = new Map<BoxId, BoxId>();
   for (const members of membersIn(agents).values()) {

@@ -1,4 +1,4 @@
-// What `startGrid` takes and returns.
+// The options and the result of `startGrid`.
 
 import type { AgentClient, AgentClientOptions } from "../../client/agent_client.ts";
 import type { Protocol } from "../../core/contract/agent.ts";

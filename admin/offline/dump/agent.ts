@@ -18,7 +18,7 @@ export interface DumpedAgent {
 }
 
 /**
- * Undefined if the grid has no such name.
+ * Finds an agent by name; undefined if the grid has no such name.
  *
  * @throws {OvidError} `option.invalid` for an agent that has nothing to dump.
  */

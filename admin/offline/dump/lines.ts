@@ -16,9 +16,9 @@ import { filterFields } from "../../../core/schema/updates/state_schema.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 
 export interface DumpOptions {
-  /** Is told of each entity or shard that the dump lacks. */
+  /** Called for each entity or shard that the dump lacks. */
   readonly onMissing: (text: string) => void;
-  /** Is told of each state that is dumped though it does not fit its schema. */
+  /** Called for each state that is dumped though it does not fit its schema. */
   readonly onMisfit: (text: string) => void;
   readonly onProgress?: OnProgress | undefined;
 }
@@ -95,7 +95,7 @@ function lineOf(
   }
 }
 
-/** A row that the code lacks a collection for, or cannot read, is written as it is stored. */
+/** The line of a row. One that the code has no collection for, or cannot read, is written as it is stored. */
 function lineOfRow(
   { definition }: DumpedAgent,
   row: OwnedRow,
@@ -117,7 +117,7 @@ function lineOfRow(
   }
 }
 
-/** Other programs cannot follow references, so an entity gets them only if it contains itself. */
+/** Encodes a state, with references only if it contains itself, since other programs cannot follow them. */
 function encodeState(state: unknown): string {
   try {
     return encodeData(state);

@@ -33,14 +33,17 @@ export interface DumpSource {
   readonly images: ReadonlyMap<AgentId, DurableImage | undefined>;
 }
 
-/** An agent has both after it got `boxes` beside its `box`. */
+/** The places that have an agent's data. It has both kinds after it got `boxes` beside its `box`. */
 export interface Places {
   readonly single: DumpSource | undefined;
-  /** In the order of the shards. */
+  /** The groups, in the order of the shards. */
   readonly groups: readonly DumpSource[];
 }
 
-/** @throws {Error} unless the boxes have one set of data, which this agent has written. */
+/**
+ * Finds the places of an agent's data.
+ * @throws {Error} unless the boxes have one set of data, which this agent has written.
+ */
 export function placesOf(
   agent: DumpedAgent,
   stored: readonly StoredBox[],

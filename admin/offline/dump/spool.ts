@@ -17,7 +17,7 @@ import { isLoss, parseLine } from "../../../box/store/row_lines.ts";
 import { dumpedTables } from "../../backup/dumped_tables.ts";
 
 export const spoolLimits = {
-  /** A block of entities is no longer, unless it has only one row. Reading one entity decodes its block. */
+  /** The most bytes in a block of entities, unless it has only one row. Reading one entity decodes its block. */
   blockBytes: 16_384,
   /** How much of the blocks stays decoded. */
   cachedBytes: 1_000_000,

@@ -84,7 +84,7 @@ function committedIn(
   }));
 }
 
-/** Replicas in format 3 have their entities in a Map. */
+/** The states of a replica in format 3, which has its entities in a Map. */
 function statesInLog({ definition }: DumpedAgent, { durable }: Survivor): StoredStates {
   const whole = requireRunnable(definition, durable.checkpoint.application);
   if (whole === undefined) {

@@ -17,7 +17,7 @@ export type SpooledStores = (journal: string, name: string) => StoreView | undef
 export class DumpTarget implements BackupTarget, Disposable {
   readonly #folder: string;
   readonly #files: FolderTarget;
-  /** By the id of each copy. */
+  /** The spools, by the id of each copy. */
   readonly #spools = new Map<number, Spool>();
 
   /** @param folder An empty folder. */
