@@ -117,9 +117,9 @@ async function requireNoEarlierData(
   { box, folder, journal }: Preparing,
 ): Promise<void> {
   const manifest = await readManifest(folder, from.grid);
-  const comers = plan.stages.flatMap(({ grid }) => agentsOf(grid, box))
+  const arriving = plan.stages.flatMap(({ grid }) => agentsOf(grid, box))
     .filter(({ id }) => id in manifest && from.grid.agents.get(id)?.box !== box);
-  for (const entry of new Map(comers.map((each) => [each.id, each])).values()) {
+  for (const entry of new Map(arriving.map((each) => [each.id, each])).values()) {
     if (!await hasOwnData(journal, entry, to.definitions)) continue;
     const remedy = from.grid.boxes.includes(box)
       ? "Give the new agent another name, or name it in the grid file and restart the boxes, so that it goes on with them"

@@ -57,7 +57,7 @@ export interface StartingPoint {
   /** Whether the box has been started to join a grid that lacks it. */
   readonly waits: boolean;
   /** A running box whose grid lacks this one. */
-  readonly stranger?: BoxId | undefined;
+  readonly excludedBy?: BoxId | undefined;
 }
 
 /** A box that is about to start. */
@@ -101,11 +101,11 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
   const { progress } = stored;
   // A box that has run before does not stand by for another grid, whatever its file says.
   const asked = hasNoData ? record === undefined ? answers : heard : [];
-  const stranger = asked.find(({ expects }) => expects === false)?.box;
+  const excludedBy = asked.find(({ expects }) => expects === false)?.box;
   // A restore has put the box into a grid that begins at version 0.
-  const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
+  const waits = (join === true && readRestored(folder) === undefined) || excludedBy !== undefined;
   const account = heard.find((each) => news ? each.progress === news : each.expects)?.grid;
-  const found = { stored, isLearned: news !== undefined, waits, stranger, account, heard };
+  const found = { stored, isLearned: news !== undefined, waits, excludedBy, account, heard };
   const isEdited = relationOfFile(version, progress) === "edited";
   const situation = { box, file: grid, progress, isEdited, hasNoData, waits };
   const runs = runsRegardless(situation);

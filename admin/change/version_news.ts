@@ -39,18 +39,18 @@ export function describeStage(progress: ChangeProgress, box: BoxId, own?: GridVe
 
 /** The log message of a starting box; undefined if its grid was never changed. */
 export function describeStartingPoint(
-  { runs, stored: { progress }, isLearned, waits, stranger }: StartingPoint,
+  { runs, stored: { progress }, isLearned, waits, excludedBy }: StartingPoint,
   box: BoxId,
   own: GridVersion,
 ): string | undefined {
   const hasLeft = progress && isFinished(progress) && !progress.change.to.boxes.includes(box);
   // From an older file, it may just as well have been started by habit.
   const returns = waits && hasLeft &&
-    (stranger === undefined || relationOfFile(own, progress) !== "older");
+    (excludedBy === undefined || relationOfFile(own, progress) !== "older");
   if (runs === "nothing" || returns) {
-    const why = stranger === undefined
+    const why = excludedBy === undefined
       ? ""
-      : `, since the grid that ${stranger} runs lacks this box`;
+      : `, since the grid that ${excludedBy} runs lacks this box`;
     return `stands by${why}: it runs no agent until a change of the grid adds it`;
   }
   if (progress === undefined) return undefined;
