@@ -1,6 +1,6 @@
 // The page of examples/team_chat in Chromium, on three real boxes.
 
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { cpSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { eventually } from "../../eventually.ts";
@@ -28,12 +28,19 @@ const messagesOn = (page: Page) =>
     all.map((item) => item.firstChild?.textContent)
   );
 
-/** The text of the last message, once that streams and has some words. */
-const draftOn = (page: Page) =>
-  eventually(
-    "a draft",
-    async () => /^ai: (?=.* .* ).*(?=…$)/.exec((await messagesOn(page)).at(-1))?.[0],
-  );
+const DRAFT = "ai: I have used no tool.…";
+
+const seeLast = (page: Page, text: string) =>
+  eventually(text, async () => (await messagesOn(page)).at(-1) === text);
+
+/** Makes the model stop after its first sentence. The result lets it go on. */
+function holdModel(workspace: Workspace): () => void {
+  const [file, gate] = [workspace.file("activities.ts"), workspace.file("gate")];
+  const wait = `while (word === " tool." && !existsSync(${JSON.stringify(gate)})) $&\n$&`;
+  const source = Deno.readTextFileSync(file).replace(/await sleep\(.*/, wait);
+  Deno.writeTextFileSync(file, `import { existsSync } from "node:fs";\n${source}`);
+  return () => Deno.writeTextFileSync(gate, "");
+}
 
 browserTest(
   "examples/team_chat lets two users chat through failovers, and a reload in mid-answer",
@@ -44,6 +51,7 @@ browserTest(
         recursive: true,
       });
     }
+    const releaseModel = holdModel(workspace);
     const grid = workspace.file("grid.json");
     const addresses = JSON.parse(Deno.readTextFileSync(grid)).agents.channels.boxes;
     await using running = new AsyncDisposableStack();
@@ -75,11 +83,11 @@ browserTest(
         }
 
         await say(ann, "@ai hello");
-        const before = await draftOn(bob);
+        await seeLast(bob, DRAFT);
         await bob.reload();
-        const after = await draftOn(bob);
-        assert(ANSWER.startsWith(before) && ANSWER.startsWith(after), `${before} | ${after}`);
-        await eventually("the answer", async () => (await messagesOn(bob)).at(-1) === ANSWER);
+        await seeLast(bob, DRAFT);
+        releaseModel();
+        await seeLast(bob, ANSWER);
 
         await say(ann, "@ai ticket");
         await see(bob, "#messages", "May I file the ticket");
