@@ -19,7 +19,7 @@ export type AgentFindings = ReplicaFindings & SweepFindings & {
   readonly stopped?: true;
   /** How many entities it has. While its data move, how many have arrived. */
   readonly entities?: number;
-  /** While its index is being built, how many entities that has. */
+  /** While the agent's index is being built: how many entities are indexed so far. */
   readonly indexed?: number;
   /** The index fields that are being built, so that lists by them wait; `["*"]` for all. */
   readonly indexing?: readonly string[];

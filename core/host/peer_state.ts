@@ -5,7 +5,10 @@ import type { AgentId } from "../id.ts";
 
 /** @internal */
 export interface PeerState {
-  /** The least time that a box may be silent on an open link, unless its group sets a timeout. */
+  /**
+   * Wait at least this long before suspecting a peer whose link is open, unless its group sets a
+   * timeout.
+   */
   readonly openLinkMs: number;
   /**
    * Whether the agent's box has closed its link, as when its process ends. A lost machine, a cut

@@ -12,7 +12,7 @@ export interface SweepBatch extends BatchSize {
   readonly box?: "idle" | "busy";
 }
 
-/** A batch that no {@linkcode SweepPace} has sized. */
+/** The default size of a batch, for a sweep without a {@linkcode SweepPace}. */
 export const sweptAtOnce = { rows: 64, length: 100_000 } as const;
 
 /**

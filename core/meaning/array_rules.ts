@@ -1,8 +1,10 @@
-// The rules of deploys for `from`, by which an array of the state becomes rows. See misreading.ts for all others.
+// The deploy rules for `from`, which turns an array of the state into rows. misreading.ts has all
+// other rules.
 //
-//   1. `from` comes with a new version, so that no earlier code changes the array again, and with a new collection.
-//   2. The items follow the rules of their collection, as if it had had them before.
-//   3. `from` stays as it is while some entity has items.
+// 1. `from` comes with a new version, so that no earlier code changes the array again, and with a
+//    new collection.
+// 2. The items follow the rules of their collection, as if they had always been its rows.
+// 3. `from` must not change while some entity still has items.
 
 import { fieldAt } from "../schema/state/field_paths.ts";
 import { quote } from "../text/wording.ts";
@@ -14,7 +16,7 @@ type From = NonNullable<Meaning["arrays"]>[string];
 const textOf = ({ field, version }: From): string =>
   `from: { field: ${quote(field)}, version: ${version} }`;
 
-/** What is wrong with a `from` of the code, whatever the data are. */
+/** Describes a `from` in the new code that is wrong whatever the data are; undefined if none is. */
 export function findWrongArray(before: Meaning, code: Meaning): string | undefined {
   for (const [subject, from] of Object.entries(code.arrays ?? {})) {
     const name = `rows.${collectionIn(subject)}`;
@@ -52,7 +54,7 @@ export function withItemsAsRows(before: StoredMeaning, code: Meaning): StoredMea
   return code.arrays === undefined ? before : { ...before, shapes };
 }
 
-/** Each field whose `from` the code has dropped, and the advice to keep that. */
+/** The fields whose `from` the new code has removed, each with the advice to keep that `from`. */
 export const droppedArrays = (before: Meaning, code: Meaning): [field: string, advice: string][] =>
   Object.entries(before.arrays ?? {})
     .filter(([subject]) => code.arrays?.[subject] === undefined)

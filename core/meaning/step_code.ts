@@ -2,7 +2,9 @@
 
 import { anyElement, isCollection, parsePath, valuesAt } from "../schema/state/paths.ts";
 
-/** Drops a field, or gives it the default that it has shown. */
+/**
+ * An edit to a state: it drops a field, or sets the field to the default that it has shown so far.
+ */
 export interface FieldEdit {
   readonly path: string;
   /** A state that has the path. It shows the kinds of the collections on the way. */

@@ -1,4 +1,5 @@
-// Whose code gives meaning to the data of an entry of the grid. A replica stores the states of the agent that it replicates.
+// Finds the definition whose data an entry of the grid stores. For a replica, that is the agent
+// which it replicates.
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentEntry } from "../grid/grid.ts";

@@ -11,9 +11,9 @@ export const largeValueLength = 300_000;
  * box warns its clients as such a value begins to arrive, and they keep its silent link for longer.
  */
 export const bulkGrace = {
-  /** The characters or bytes from which on a box warns. */
+  /** The length of a value, in characters or bytes, from which a box warns its clients. */
   length: 1 << 19,
-  /** How long its link may be silent then. */
+  /** How long a box's link may be silent after a warning. */
   silenceMs: 5000,
   /** How long a warning holds. */
   forMs: 30_000,

@@ -16,30 +16,39 @@ import { digestOf } from "../data/digest.ts";
 export const changedType = "ovid.changed";
 
 export const changeLimits = {
-  /** The keys of one subscription. Each cursor has a position for each. */
+  /** The most keys in one subscription. Its cursor has a position for each. */
   keys: 100,
-  /** The characters of a position. */
+  /** The most characters in a position. */
   positionLength: 200,
 } as const;
 
-/** A place in the changes of one entity. Only its host can read it. It has only digits, small letters, `.` and `-`. */
+/**
+ * A position in the changes of one entity, opaque to all but its host. It has only digits,
+ * lowercase letters, `.` and `-`.
+ */
 export type ChangePosition = string;
 
 /** A position that no host accepts, so that its reader is told of a gap. */
 export const lostPosition: ChangePosition = "-";
 
-/** The position of a collection that has never had a row. An entity's other shards give it too. */
+/**
+ * Matches the position of a collection that has never had a row. Shards that do not own the entity
+ * return it too.
+ */
 const blankPosition = /^(r\w+\.)?0\.0\.0-0$/;
 
 export type ChangesQuery = {
   readonly key: string;
   /** The collection; undefined for what the entity's activities emit. */
   readonly rows?: string | undefined;
-  /** Without it, the result has only a position to begin at. */
+  /** Where the reader has got to. Without it, the result has only a position to begin at. */
   readonly position?: ChangePosition | undefined;
 };
 
-/** A row as it is now, written as in a snapshot; rows that are gone; an emitted event; or word of a gap. */
+/**
+ * One change: a row as it is now (encoded as in a snapshot), deleted rows, an emitted event, or
+ * notice that changes were missed.
+ */
 export type Change =
   | { readonly type: "row"; readonly id: RowId; readonly row: Json }
   | { readonly type: "deleted"; readonly id: RowId }
@@ -49,7 +58,7 @@ export type Change =
 
 export type ChangesResult = {
   readonly changes: readonly (readonly [after: ChangePosition, change: Change])[];
-  /** Where to go on. */
+  /** The position for the reader's next query. */
   readonly position: ChangePosition;
   readonly hasMore?: true;
 };

@@ -16,13 +16,16 @@ export interface RequestDeadline {
 /** The most time that is set aside for a request's commit and the way back of its answer. */
 export const reserveMsMax = 500;
 
-/** For how long a wait may be too high before requests are refused. */
+/** How long a queue's wait may exceed the sender's limit before requests are refused. */
 export const burstMs = 1000;
 
 /** The numbers of the first and the last request of a sender that wait for their turn. */
 export type QueuedRange = readonly [first: number, last: number];
 
-/** The limits in a tag. They are its last element: its options, or a fifth one, since options are part of a session's name. */
+/**
+ * Reads the deadline in a tag's last element. That is the tag's options, or a fifth element, since
+ * options are part of a session's name.
+ */
 export function deadlineIn(tag: RequestTag | undefined): RequestDeadline | undefined {
   if (tag === undefined || tag.length === 3) return undefined;
   const { leftMs, queueMs, report } = fieldsOf(tag.at(-1));
@@ -31,7 +34,7 @@ export function deadlineIn(tag: RequestTag | undefined): RequestDeadline | undef
   return { leftMs: Number(leftMs), queueMs: isCount(queueMs) ? Number(queueMs) : undefined };
 }
 
-/** A time as a tag carries it. */
+/** Rounds a duration up to the whole, non-negative milliseconds that a tag can carry. */
 export function wholeMs(ms: number): number {
   return Math.min(Math.max(0, Math.ceil(ms)), Number.MAX_SAFE_INTEGER);
 }

@@ -91,7 +91,10 @@ export type Input =
   | { readonly kind: "stop"; readonly agent: AgentId }
   | { readonly kind: "device"; readonly agent: AgentId; readonly event: DeviceEvent };
 
-/** What the next sends and outputs of a batch wait for: those behind the release before. */
+/**
+ * How many writes must be durable before a run of a batch's sends and outputs may leave. The run
+ * begins where that of the previous release ends.
+ */
 export interface Release {
   /**
    * How many batches with appends, since the box started, must be on disk. Their records are those that the agents have

@@ -35,20 +35,29 @@ export function describeRefusal(agent: string, why: SubscriptionRefusal): string
 }
 
 export const eventLimits = {
-  /** The subscribers of an agent, or of a shard. A client or a gateway is one, however many keys it wants. */
+  /**
+   * The most subscribers of an agent or a shard. A client or a gateway counts as one, however many
+   * keys it wants.
+   */
   subscribers: 10_000,
   /** How long a feed lasts unless it is renewed. */
   leaseMs: 15_000,
-  /** The keys that a subscriber can name, and their characters. One that wants more takes all events, and picks. */
+  /**
+   * The most keys that a subscriber can name, and their total characters. One that wants more takes
+   * all events, and filters them itself.
+   */
   keys: 100,
   keysLength: 4096,
 } as const;
 
-/** Whom a subscriber addresses, and which of its messages this is. The answer repeats it. */
+/**
+ * The shard that a subscriber's message is for, and the message's identity. The answer repeats
+ * these fields.
+ */
 type Address = {
-  /** Tells apart the lives of a subscriber that keeps its name. */
+  /** Distinguishes the restarts of a subscriber that keeps its name. */
   readonly session: string;
-  /** Grows with each message of a session. */
+  /** The message's sequence number within its session. */
   readonly number: number;
   /** The shard, and how many the subscriber believes there are. A proxy that knows better corrects both. */
   readonly shard: number;
@@ -61,10 +70,10 @@ export type Subscribe = Address & {
   readonly keys: readonly string[] | null;
 };
 
-/** The answer to it. */
+/** The answer to {@linkcode Subscribe}. */
 export type Subscribed = Address & {
   readonly type: typeof subscribedType;
-  /** Null if the agent has no room for another subscriber. */
+  /** The feed's name; null if the agent has no room for another subscriber. */
   readonly feed: string | null;
   readonly count: number;
   /** Whether the agent has `keyedBy`. */

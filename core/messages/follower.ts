@@ -25,9 +25,9 @@ const retryTicks = 4;
 /** One subscription. `Owner` is what its ports need to know of it. */
 export interface Reader<Owner> {
   readonly owner: Owner;
-  /** As in {@linkcode ChangesQuery}. */
+  /** The collection to follow; undefined for the events that activities emit. */
   readonly rows: string | undefined;
-  /** Undefined until the agent has told where to begin. */
+  /** The reader's position for each key; undefined until the agent has said where to begin. */
   readonly positions: Map<string, ChangePosition | undefined>;
   /** The group of each key. A key has none while its reader waits for other keys to start, or is paused. */
   readonly groups: Map<string, ReaderGroup<Owner>>;
@@ -39,15 +39,15 @@ export interface ReaderGroup<Owner> {
   readonly readers: Set<Reader<Owner>>;
   /** Whether there may be changes that no query so far can have seen. */
   isStale: boolean;
-  /** The ticks since its open query was last sent; undefined if none is open. */
+  /** The ticks since the group's open query was last sent; undefined if none is open. */
   ticks: number | undefined;
-  /** Counts its queries, so that a late answer to an earlier one is dropped. */
+  /** Counts the group's queries, so that a late answer to an earlier one is dropped. */
   round: number;
 }
 
 /** The readers of one entity. */
 interface Followed<Owner> {
-  /** Whether its events arrive, so that no change after a query can go unnoticed. */
+  /** Whether the entity's events are arriving, so that no change after a query can go unnoticed. */
   isLive: boolean;
   readonly readers: Set<Reader<Owner>>;
   readonly groups: Map<string, ReaderGroup<Owner>>;
@@ -59,28 +59,31 @@ export type ChangeFollower<Owner> = Map<string, Followed<Owner>>;
 /** One query, for {@linkcode takeChanges}. */
 export type OpenQuery<Owner> = { readonly group: ReaderGroup<Owner>; readonly round: number };
 
-/** What a follower needs, and whom it tells. Only `started`, `deliver` and `failed` may remove a reader. */
+/** The callbacks of a follower. Only `started`, `deliver` and `failed` may remove a reader. */
 export interface FollowerPorts<Owner> {
   /** Subscribes to the events of a key. Returns true if they arrive already; otherwise {@linkcode noteLive} follows. */
   want(key: string): boolean;
   unwant(key: string): void;
   /** Sends a query, or sends it again. {@linkcode takeChanges} or {@linkcode takeFailure} may follow. */
   ask(open: OpenQuery<Owner>): void;
-  /** From this cursor on, the reader gets each change, or word of a gap. */
+  /**
+   * Called when a reader has started. From `cursor` on, it gets each change, or notice of a gap.
+   */
   started(owner: Owner, cursor: string): void;
   /**
-   * Returns false to pause the reader until {@linkcode resumeReader}. Readers with the same cursors get the same array.
+   * Delivers events to a reader. Returns false to pause it until {@linkcode resumeReader}. Readers
+   * with the same cursors get the same array.
    */
   deliver(owner: Owner, events: readonly (Change & Resumable)[]): boolean;
-  /** The agent has refused the reader, which is removed. */
+  /** Called when the agent has refused a reader, which is then removed. */
   failed(owner: Owner, why: string, code: "invalid" | "forbidden"): void;
 }
 
 export interface Wanted {
   readonly rows: string | undefined;
-  /** Distinct, and at least one. */
+  /** The keys of the entities to follow: distinct, and at least one. */
   readonly keys: readonly string[];
-  /** A cursor; undefined to begin now. */
+  /** The cursor to resume from; undefined to begin now. */
   readonly after: string | undefined;
 }
 
@@ -231,7 +234,10 @@ export function takeFailure<Owner>(
 const isPlaced = ({ positions }: Reader<unknown>): boolean =>
   positions.values().every((position) => position !== undefined);
 
-/** Starts a reader that has a position for each key. Its keys but `answered` go on at once. */
+/**
+ * Starts a reader that has a position for each key. All of its keys except `answered` are queried
+ * at once.
+ */
 function start<Owner>(
   follower: ChangeFollower<Owner>,
   reader: Reader<Owner>,

@@ -16,7 +16,10 @@ import { type Invalid, invalidAt } from "./failure.ts";
 import type { RowId } from "../contract/rows.ts";
 import type { ChangesQuery, ChangesResult } from "./changes.ts";
 
-/** Whether each is a request or a query. All but the first three need the right to control. */
+/**
+ * The types of inspections, each a request or a query. All but the first three need the right to
+ * control.
+ */
 export const inspections = {
   "ovid.list": "query",
   "ovid.count": "query",
@@ -35,7 +38,7 @@ export const resultType = "ovid.result";
 export const isInspection = (type: string): type is InspectionType =>
   Object.hasOwn(inspections, type);
 
-/** Whether a question is for a list or a count, which an agent may ask too. */
+/** Whether a question is a list or a count. Agents may ask these too. */
 export const isListing = (type: string): boolean => type === "ovid.list" || type === "ovid.count";
 
 export const needsControl = (type: string): boolean =>
@@ -274,7 +277,7 @@ export type FailedEntity = {
   readonly why: string;
 };
 
-/** With `ask`, an item has one of these. */
+/** The outcome of a list's `ask` for one entity: its answer or its error. */
 export type ItemAnswer = { readonly answer?: Json; readonly error?: Omit<FailedEntity, "key"> };
 
 /** The first place that a count has not covered. A relay takes the shards one after another. */
@@ -295,7 +298,10 @@ export type EntitySummary = ItemAnswer & {
   readonly row?: Json;
   /** Missing if the agent has no `index`. */
   readonly index?: IndexedFields;
-  /** Work of it that has an error. A failure that a handler has taken counts only in a run that has failed. */
+  /**
+   * Some work of the entity that has an error. A failure that a handler has taken counts only in a
+   * run that has failed.
+   */
   readonly failing?: WorkView;
   /** With `forConsole`: the name of the first of its work that is held. */
   readonly held?: string;
@@ -308,9 +314,9 @@ export type NumberedEntry = TimelineEntry & { readonly number: number };
 
 /** What the agent's `timeline` says of an entity. */
 export type TimelineView = {
-  /** In order. Of a long one, those that wait and the latest. */
+  /** The entries in order. A long timeline is cut to its waiting and its latest entries. */
   readonly timeline?: readonly NumberedEntry[];
-  /** How many entries the whole has, and how many of them wait. */
+  /** How many entries the whole timeline has, and how many of them are waiting. */
   readonly timelineLength?: number;
   readonly timelineWaiting?: number;
   /** Why the timeline is missing. */
@@ -346,7 +352,7 @@ export const valueIdsOf = ({ number }: NumberedEntry): string[] => [
 /** An entity with its pending work, as an operator sees it. */
 export type EntityView = TimelineView & {
   readonly key: string;
-  /** Whether it is stored. One that is not may have work all the same. */
+  /** Whether the entity is stored. One that is not may still have work. */
   readonly exists: boolean;
   /** Set if it is a stored run of a workflow. */
   readonly isRun?: true;
@@ -402,11 +408,13 @@ export const correctionTexts = {
 export type WorkOffer = {
   /** The actions that the agent accepts now, and that have an effect. */
   readonly actions: readonly WorkAction[];
-  /** Set if it is held by its id, whether or not its whole activity is held too. */
+  /** Set if the work is held by its id, whether or not its whole activity is held too. */
   readonly hasOwnHold?: true;
-  /** Set if it has its outcome, which no handler has taken yet. */
+  /** Set if the work has an outcome that no handler has taken yet. */
   readonly hasOutcome?: true;
-  /** Set if it has succeeded with an unusable result, so that a retry runs it a second time. */
+  /**
+   * Set if the work has succeeded with an unusable result, so that a retry runs it a second time.
+   */
   readonly wouldRepeat?: true;
 };
 
@@ -483,7 +491,7 @@ export const partShards = 2 ** 30;
 /** What is wrong with one value of a filter; true if a shard has found it right, and null if none can tell. */
 export type FilterVerdict = string | true | null;
 
-/** What is wrong with such a question; undefined if nothing is. */
+/** What is wrong with an inspection; undefined if nothing is. */
 export function validateInspection(message: AnyMessage): Invalid | undefined {
   const { type, limit = 1, after, orderBy, resume, action } = message;
   if (!Number.isInteger(limit) || Number(limit) < 1 || Number(limit) > pageLimits.most) {

@@ -16,14 +16,14 @@ import {
 } from "./list_operators.ts";
 
 export const queryLimits = {
-  /** The values of `in`, and those of `all`. */
+  /** The most values of `in`, and of `all`. */
   in: 1000,
   all: 32,
-  /** The characters of `search`, and its distinct words. The host counts the words. */
+  /** The most characters of `search`, and its most distinct words. The host counts the words. */
   searchLength: 1000,
   searchWords: 32,
   offset: 10_000,
-  /** The distinct values that `countBy` compares. */
+  /** The most distinct values that `countBy` compares. */
   distinct: 100_000,
 } as const;
 
@@ -33,7 +33,7 @@ export type Filter = {
   readonly where?: { readonly [field: string]: IndexValue | Operators | undefined } | undefined;
   /** Words that the text of an entity must all have. The last one is a prefix. */
   readonly search?: string | undefined;
-  /** With this, "7" also stands for 7, for callers that have only text. */
+  /** Set by callers that have only text, such as a URL. "7" then also matches the number 7. */
   readonly asText?: boolean | undefined;
 };
 

@@ -15,7 +15,10 @@ import { timerMsMax } from "../contract/agent.ts";
 import { assert } from "../error.ts";
 import { backoffMs } from "./retry.ts";
 
-/** The most repetitions in one flow, so that those after a failover do not cause the next one. */
+/**
+ * The rate limit on retries in one flow, so that the retries after a failover do not cause another
+ * failover.
+ */
 export const repeatPace = { atOnce: 200, everyMs: 100 } as const;
 
 /**

@@ -21,7 +21,7 @@ export type WantedReport = readonly [after: number, upTo: number, countMax: numb
 /** Of the requests in a range, the sender has finished with all but `open`, which is sorted. */
 export type OpenReport = readonly [after: number, upTo: number, open: readonly number[]];
 
-/** Undefined unless a receipt asks for a report. */
+/** The report that a receipt asks for; undefined if it asks for none. */
 export function wantedBy({ wants }: AnyMessage): WantedReport | undefined {
   const [after, upTo, countMax] = Array.isArray(wants) ? wants : [];
   return [after, upTo, countMax].every(isCount) && countMax > 0

@@ -31,7 +31,7 @@ interface Reservation {
   /** When the client gives up. */
   readonly deadline: number;
   readonly length: number;
-  /** Infinite until it is granted. */
+  /** When the grant expires; infinite until the reservation is granted. */
   endsAt: number;
 }
 

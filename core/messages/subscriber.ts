@@ -28,10 +28,16 @@ export const tickMs = 250;
 /** After how many ticks a feed is renewed. The first repetitions of a message without an answer come with each tick. */
 const renewTicks = 4;
 
-/** While this many topics await an answer, further ones share the message that follows it. */
+/**
+ * Once this many topics await an answer, further topics are batched into the message after that
+ * answer.
+ */
 const burstMax = 8;
 
-/** For how many ticks, and up to how many, events wait for an earlier one that they have overtaken. */
+/**
+ * The reorder buffer: events wait up to `gapTicks` for an earlier one that they have overtaken, and
+ * at most `aheadMax` of them wait.
+ */
 const gapTicks = 3;
 const aheadMax = 1000;
 
@@ -41,15 +47,18 @@ const silentTicks = 20;
 /** The events of one key; null for all events of the agent. */
 export type Topic = string | null;
 
-/** What a subscriber needs, and whom it tells. Only `refused` may call back into this file. */
+/** The callbacks of a subscriber. Only `refused` may call back into this file. */
 export interface SubscriberPorts {
   /** @param attempt How many messages to this shard in a row have had no answer. */
   send(message: Subscribe, attempt: number): void;
-  /** From now on, each event of the topic is delivered, or word that it may have been missed. */
+  /**
+   * Called when a topic has started. From now on, each of its events is delivered, or notice of a
+   * gap.
+   */
   started(topic: Topic): void;
-  /** An event, or `missed`. With shards, some may come before `started`. */
+  /** Delivers an event, or `missed`. With shards, some events may come before `started`. */
   deliver(topic: Topic, event: AnyMessage): void;
-  /** The topic has not started, and is no longer wanted. */
+  /** Called when the agent has refused a topic, which is then no longer wanted. */
   refused(topic: Topic, why: SubscriptionRefusal): void;
 }
 
@@ -57,15 +66,21 @@ export interface SubscriberPorts {
 interface Source {
   /** The topics that this shard has agreed to. */
   readonly held: Set<Topic>;
-  /** The others that are wanted, oldest first, each with a number from which all messages ask for it. */
+  /**
+   * The topics that the shard has not agreed to yet, oldest first. Each has a message number from
+   * which all messages ask for it.
+   */
   readonly asked: Map<Topic, number>;
   feed: string | undefined;
   /** Only the answer to this or a later message can replace the feed. */
   replaceFrom: number;
-  /** The latest message to this shard, and the latest that has an answer. */
+  /** The number of the latest message to this shard, and of the latest that has an answer. */
   sent: number;
   answered: number;
-  /** The events of the feed up to `count` are delivered or given up. It has had at least `known`. */
+  /**
+   * The feed's events up to `count` are delivered or given up. The feed is known to have had at
+   * least `known` events.
+   */
   count: number;
   known: number;
   /** Events that have come before their turn, by their counts. */
@@ -78,11 +93,14 @@ interface Source {
 /** The state of a subscriber of one agent. It is plain data. */
 export interface Subscriber {
   readonly session: string;
-  /** The number of its latest message. */
+  /** The number of the subscriber's latest message. */
   sent: number;
-  /** One for each shard; a single one until the agent has told how many it has. */
+  /** One source for each shard; a single one until the agent has said how many shards it has. */
   sources: Source[];
-  /** Its latest message when their number last changed. Answers up to this one may still name the number before. */
+  /**
+   * The value of `sent` when the number of shards last changed. Answers up to that message may
+   * still name the old number of shards.
+   */
   dividedAt?: number;
 }
 
@@ -132,7 +150,7 @@ export function renewFeeds(subscriber: Subscriber, ports: SubscriberPorts): void
   }
 }
 
-/** Does what is due. */
+/** Advances the subscriber's timeouts by one tick, and acts on those that expire. */
 export function tickSubscriber(subscriber: Subscriber, ports: SubscriberPorts): void {
   for (const [shard, source] of subscriber.sources.entries()) {
     if (isIdle(source)) continue;
@@ -167,7 +185,7 @@ function takeEvent(subscriber: Subscriber, mail: EventMail, ports: SubscriberPor
   const source = subscriber.sources[mail.shard];
   if (source === undefined || isIdle(source)) return;
   if (source.feed === undefined) {
-    // It may have overtaken the first answer.
+    // The event may have overtaken the answer that names its feed.
     if (source.ahead.size < aheadMax) source.ahead.set(mail.count, mail);
   } else if (mail.feed === source.feed && mail.count > source.count) {
     source.ahead.set(mail.count, mail);
@@ -209,8 +227,9 @@ function takeAnswer(subscriber: Subscriber, answer: Subscribed, ports: Subscribe
 }
 
 /**
- * The agent has another number of shards than the subscriber believed. Their new feeds tell the topics that have started of
- * the gap. The proxy has passed the messages so far to each shard, but only those of a single source had all topics.
+ * Adapts the subscriber to another number of shards. The new feeds report a gap to the topics that
+ * have started. The proxy has passed the messages so far to each shard, but they had all topics
+ * only if there was a single source.
  */
 function divide(subscriber: Subscriber, shards: number, ports: SubscriberPorts): void {
   const { sources: before, sent: latest } = subscriber;

@@ -58,7 +58,7 @@ export interface OpenSubscription {
   end(): void;
 }
 
-/** The subscriptions of one topic that cannot be resumed. The follower has the others. */
+/** The non-resumable subscriptions to one topic. The follower has the resumable ones. */
 interface Audience {
   hasStarted: boolean;
   readonly listeners: Set<SubscriptionListener>;

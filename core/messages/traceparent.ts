@@ -13,14 +13,17 @@ const pattern =
 /** The only flag that is passed on. */
 const sampled = 1;
 
-/** Undefined if the text is invalid, or joins several headers. Only a version after 00 may have further fields. */
+/**
+ * Parses a `traceparent`; undefined if it is invalid, or joins several headers. Only a version
+ * after 00 may have further fields.
+ */
 export function parseTraceparent(text: string | undefined): SpanIds | undefined {
   const [, version, traceId, spanId, flags = "", rest] = pattern.exec(text ?? "") ?? [];
   if (traceId === undefined || spanId === undefined || (version === "00" && rest)) return undefined;
   return { traceId, spanId, traceFlags: Number.parseInt(flags, 16) & sampled };
 }
 
-/** Undefined if the ids are invalid, as those of a disabled tracer are. */
+/** Formats a `traceparent`; undefined if the ids are invalid, as those of a disabled tracer are. */
 export function formatTraceparent({ traceId, spanId, traceFlags }: SpanIds): string | undefined {
   const text = `00-${traceId}-${spanId}-0${traceFlags & sampled}`;
   return pattern.test(text) ? text : undefined;

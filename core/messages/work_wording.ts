@@ -9,7 +9,10 @@ import type { ActivityHold, BlockedWork } from "./inspection.ts";
  */
 export const successPrefix = "it has succeeded, but ";
 
-/** Such as `17 activities waiting behind failing work in queue "acme" of post`. */
+/**
+ * Describes blocked work, as in `17 activities waiting behind failing work in queue "acme" of
+ * post`.
+ */
 export function describeBlocked(blocked: BlockedWork): string {
   const { name, behind, waiting, queues, isLowerBound } = blocked;
   const amount = `${isLowerBound ? "at least " : ""}${plural(waiting, "activity", "activities")}`;
@@ -21,6 +24,6 @@ export function describeBlocked(blocked: BlockedWork): string {
   return `${amount} waiting behind ${behind} work in ${which} of ${name}`;
 }
 
-/** Such as ` in only 1 of 3 shards`; empty for a hold that all shards have. */
+/** Says which shards have a hold, as in ` in only 1 of 3 shards`; empty if all have it. */
 export const describeReach = ({ shards }: Pick<ActivityHold, "shards">): string =>
   shards === undefined ? "" : ` in only ${shards.held} of ${shards.all} shards`;

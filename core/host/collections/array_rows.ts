@@ -1,5 +1,6 @@
-// The rows of an entity whose state still has an array that becomes rows. Each item that is left counts as a row. So handlers
-// and queries need not wait for the migration, and no step has to store a long array at once.
+// The rows of an entity while an array in its state is being migrated to rows. Items that are still
+// in the array appear as rows. So handlers and queries need not wait for the migration, and no step
+// has to store a long array at once.
 
 import { itemsKeyOf } from "../../contract/owned_keys.ts";
 import type { MigratedArray, RowId } from "../../contract/rows.ts";
@@ -11,7 +12,7 @@ import type { EntityRows } from "./entity_rows.ts";
 import type { OwnedTable } from "./owned_table.ts";
 import { arrayUpdate } from "../../schema/updates/array_updates.ts";
 
-/** What a handler uses of its entity's rows. */
+/** The part of `EntityRows` that handlers use. */
 export type HandlerRows = Pick<
   EntityRows,
   | ("touched" | "growth" | "hasDead" | "count" | "lastId" | "get" | "entries")
@@ -31,7 +32,7 @@ export interface ArrayRowsOptions {
 export class ArrayRows implements HandlerRows {
   readonly #options: ArrayRowsOptions;
   readonly #stored: EntityRows;
-  /** By collection. */
+  /** The items that are still in arrays, by collection. */
   readonly #items = new Map<string, ArrayItems>();
   readonly #changed = new Set<ArrayItems>();
   #deletedCount = 0;
@@ -100,16 +101,19 @@ export class ArrayRows implements HandlerRows {
     return count + this.#stored.deleteRange(name, range);
   }
 
-  /** The arrays go with the state. */
+  /**
+   * Deletes all rows. The arrays need no update, since they are deleted with the entity's state.
+   */
   deleteAll(): void {
     for (const items of this.#items.values()) this.#forget(items);
     this.#stored.deleteAll();
   }
 
   /**
-   * Stores the next items as rows, and clears each field that has none left. Returns how many it has stored.
+   * Stores the next batch of items as rows, and clears each array that has none left. Returns how
+   * many items it has migrated.
    *
-   * @param rowOf The text under which an item is stored.
+   * @param rowOf Encodes an item as the text of its row.
    */
   migrate(batch: BatchSize, rowOf: (items: ArrayItems, id: number) => string): number {
     const stored = this.#stored;
@@ -137,7 +141,8 @@ export class ArrayRows implements HandlerRows {
     const { table, update } = this.#options;
     for (const { array: { collection }, text } of this.#changed) {
       const key = itemsKeyOf(collection);
-      // An update records what `upgrade` has made of the array. So the ids keep their items, even if that step is edited.
+      // Store the array as `upgrade` has made it. Its items then keep their ids, even if a later
+      // deploy edits that step of `upgrade`.
       if (table.get(key) === undefined) update(arrayUpdate());
       table.set(key, text);
     }
@@ -162,7 +167,7 @@ export class ArrayRows implements HandlerRows {
   }
 }
 
-/** The ids of an array whose positions are in a range. */
+/** The range of an array's item ids whose sort keys are within an interval. */
 function idsIn([low, high]: Interval, { all }: ArrayItems): IdRange {
   const firstFrom = (position: string): number => {
     let [first, end] = all;

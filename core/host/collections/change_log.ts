@@ -1,12 +1,16 @@
-// The latest changes of a collection with `feed`, so that a reader can go on from a position. The log has only ids: a reader
-// gets each row as it is now, so deleted text survives nowhere. It is a hidden collection of the same entity, whose rows are
-// chunks of changes. So it is committed, copied, moved and deleted with the rows.
+// The change log of a collection with `feed`, from which a subscriber can resume at a position. The
+// log has only ids: a reader gets each row as it is now, so deleted text survives nowhere. The log
+// is a hidden collection of the same entity, whose rows are chunks of changes. So it is committed,
+// copied, moved and deleted with the rows.
 //
-// A restore makes the log shorter, and later changes then take the same places. It may also take back rows that a reader has
-// seen in a later page, and no position tells of those. So a position names its restore, and is valid in no other.
+// A restore truncates the log, and later changes reuse the same places. It may also undo rows that
+// a reader has seen in a later page, which no position records. So a position names its restore,
+// and is invalid after any other.
 //
-// Nothing names a data folder that was copied back by hand. So each chunk also has a mark, and each start of the agent begins a
-// new chunk. A log that has a position's chunk with its mark has the same changes up to there.
+// A data folder that was copied back by hand has no restore name. So each chunk also has a mark,
+// which identifies the start of the agent and the step that began the chunk, and each start begins
+// a new chunk. If the log has a position's chunk with the same mark, it has the same changes up to
+// there.
 
 import { logNameOf } from "../../contract/owned_keys.ts";
 import { readJson } from "../../data/json.ts";
@@ -17,15 +21,15 @@ import type { HandlerRows } from "./array_rows.ts";
 import type { LogSizes } from "../store/rules.ts";
 import { digestOf } from "../../data/digest.ts";
 
-/** The position of a row that was written or deleted, or a deleted range of positions. */
+/** The sort key of a row that was written or deleted, or a deleted range of sort keys. */
 export type LoggedChange = string | Interval;
 
-/** Each step writes the last chunk again, so a chunk is short. */
+/** The default sizes of a log. Chunks are short, since each step rewrites the last one. */
 export const usualLogSizes: LogSizes = { chunk: 16, chunks: 640 };
 
 interface Chunk {
   readonly mark: string;
-  /** In the first chunk: the mark of the rows before it. */
+  /** Only in the first chunk: the collection's `markOfRows` before the log began. */
   readonly before?: string;
   readonly changes: LoggedChange[];
 }
@@ -43,7 +47,7 @@ export class ChangeLog {
   readonly #rows: HandlerRows;
   readonly #collection: string;
   readonly #name: string;
-  /** What each position begins with. */
+  /** The prefix of each position: a digest of the restore's name, or empty without a restore. */
   readonly #restore: string;
   readonly #chunks = new Map<number, Chunk | undefined>();
 
@@ -62,14 +66,17 @@ export class ChangeLog {
     return { chunk, count: changes.length, mark };
   }
 
-  /** Tells apart the rows that a collection may have before its log begins, or after its log was dropped. */
+  /**
+   * A fingerprint of the collection: its row count and its highest id. It serves as the mark while
+   * there is no log, which is before the first change, or after the log was dropped.
+   */
   get markOfRows(): string {
     return `${this.#rows.count(this.#collection)}-${this.#rows.lastId(this.#collection)}`;
   }
 
   /**
-   * The position of a reader that has had the changes up to `place`. It names the end of the log too, since the reader has
-   * the rows as they are now.
+   * The position of a reader that has received the changes up to `place`. It includes the end of
+   * the log, since the reader has seen the rows as they are now.
    */
   positionAt(place: LogPlace): ChangePosition {
     const { end } = this;
@@ -77,7 +84,10 @@ export class ChangeLog {
     return `${this.#restore}${formatPlace(end)}${isEnd ? "" : `.${place.chunk}.${place.count}`}`;
   }
 
-  /** Where a reader goes on; undefined if the log has lost some of its changes, or has other ones. */
+  /**
+   * The place at which a reader resumes; undefined if the log has dropped changes that the reader
+   * needs, or has diverged from its position.
+   */
   placeOf(position: ChangePosition): Omit<LogPlace, "mark"> | undefined {
     const { place, end, restore } = parsePosition(position) ?? {};
     if (place === undefined || end === undefined || restore !== this.#restore) return undefined;
@@ -143,13 +153,13 @@ export class ChangeLog {
 
 interface ParsedPosition {
   readonly restore: string;
-  /** The place of the reader. */
+  /** How far the reader has read. */
   readonly place: Omit<LogPlace, "mark">;
-  /** The end that the log had then. */
+  /** The end of the log when the position was made. */
   readonly end: LogPlace;
 }
 
-/** Undefined for a text that is no position. */
+/** Parses a position; undefined if it is malformed. */
 export function parsePosition(position: ChangePosition): ParsedPosition | undefined {
   const [, restore = "", chunk, count, mark, ownChunk = chunk, ownCount = count] =
     /^(r\w+\.)?(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];

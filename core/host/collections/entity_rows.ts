@@ -1,5 +1,6 @@
-// The rows of one entity during one step, as texts. A step costs what it touches: a large deletion only notes its keys as
-// dead, reads jump over them, and purge.ts deletes them later.
+// The encoded rows of one entity during one step. A step pays only for the rows that it touches: a
+// large deletion just marks its range of keys as dead. Reads skip dead keys, and purge.ts deletes
+// them later.
 
 import { type RowId, rowLimits } from "../../contract/rows.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
@@ -30,10 +31,13 @@ export class EntityRows {
   readonly #table: OwnedTable;
   readonly #sizes: RowSizes;
   readonly #head: Head;
-  /** The head as the table has it. */
+  /** The text of the entity's head (../records/owned_head.ts) in the table; null if it has none. */
   #stored: string | null;
   #isChanged = false;
-  /** An error of the table, which may have interrupted a change. The step must fail, even if its handler catches that. */
+  /**
+   * An error that the table has thrown, possibly in the middle of a change. The step must then
+   * fail, even if its handler catches the error.
+   */
   #interruption: { readonly error: unknown } | undefined;
 
   constructor(table: OwnedTable, sizes: RowSizes = usualRowSizes) {
@@ -57,7 +61,7 @@ export class EntityRows {
     this.#stored = text ?? null;
   }
 
-  /** Whether any key waits for its purge. */
+  /** Whether the entity has dead keys: deleted, but not purged yet. */
   get hasDead(): boolean {
     return this.#head.dead.length > 0;
   }
@@ -66,12 +70,12 @@ export class EntityRows {
     return this.#head.dead.some(([low]) => low.startsWith(`${name} `));
   }
 
-  /** Whether one of the entity's keys waits for its purge. */
+  /** Whether a key is deleted, but not purged yet. */
   isDead(key: string): boolean {
     return hasKey(this.#head.dead, key);
   }
 
-  /** What the keys of a collection's rows begin with, after the key of the head. */
+  /** The key prefix of a collection's rows, relative to the key of the entity's head. */
   startOf(name: string): string {
     return keysOf(name, this.#head.collections.get(name) ?? { life: 0 }).rows;
   }
@@ -99,7 +103,9 @@ export class EntityRows {
     return hasKey(this.#head.dead, key) ? undefined : this.#table.get(key);
   }
 
-  /** The first positions of the rows in a range, or the last ones in reverse. */
+  /**
+   * The positions (sort keys of ids) of the first rows in a range, or of the last ones in reverse.
+   */
   positions(name: string, range: Interval, limit: number, isDescending = false): string[] {
     return this.#scan(
       name,
@@ -111,7 +117,10 @@ export class EntityRows {
     );
   }
 
-  /** As {@linkcode positions}, with the texts that the same read can give. {@linkcode get} has the others. */
+  /**
+   * Like {@linkcode positions}, with each row's text if the same read returns it. Use
+   * {@linkcode get} for a missing text.
+   */
   entries(name: string, range: Interval, limit: number, isDescending: boolean): ScanEntry[] {
     return this.#scan(
       name,
@@ -124,7 +133,11 @@ export class EntityRows {
     );
   }
 
-  /** @param read Reads a range of keys that has no dead ones. They all begin with `prefix`. */
+  /**
+   * Reads up to `limit` rows of a range, and skips dead keys.
+   *
+   * @param read Reads a range without dead keys. All of its keys begin with `prefix`.
+   */
   #scan<T>(
     name: string,
     [low, high]: Interval,
@@ -206,7 +219,7 @@ export class EntityRows {
     for (const [name, collection] of this.#head.collections) this.#end(name, collection);
   }
 
-  /** Deletes the next dead keys. */
+  /** Deletes the next batch of dead keys from the table. */
   purge(): void {
     const [[low, high] = ["", ""], ...later] = this.#head.dead;
     const keys = this.#table.keys([low, high], this.#sizes.purged);
@@ -216,7 +229,10 @@ export class EntityRows {
     this.#isChanged = true;
   }
 
-  /** Writes the head if it has changed. Call it at the end of the step, which so writes it once. */
+  /**
+   * Writes the entity's head if it has changed. Call this at the end of the step, so that the head
+   * is written only once.
+   */
   finish(): void {
     if (this.#interruption !== undefined) throw this.#interruption.error;
     const text = this.#isChanged ? formatHead(this.#head) : this.#stored;
@@ -230,7 +246,7 @@ export class EntityRows {
     return collection;
   }
 
-  /** Deletes all keys of a collection's present life. */
+  /** Deletes a collection with its rows and segments. If these are many, it marks them as dead. */
   #end(name: string, collection: CollectionHead): void {
     const { rows, end } = keysOf(name, collection);
     const { deleted } = this.#sizes;
@@ -250,7 +266,7 @@ export class EntityRows {
   }
 
   /**
-   * Takes a key out of its dead range, if it is in one, since it gets a new row.
+   * Takes a key out of its dead range, if it is in one, so that it can hold a new row.
    *
    * @throws {RangeError} if the entity would have too many dead ranges.
    */

@@ -1,4 +1,5 @@
-// The keys of one entity in a store, without the start that they share: see ../../contract/owned_keys.ts.
+// The keys that one entity owns in a store, as a table without their common prefix: see
+// ../../contract/owned_keys.ts.
 
 import { headKeyOf, type OwnedChange } from "../../contract/owned_keys.ts";
 import { rowKeyOf, type ScanEntry, textOfRowKey } from "../../store.ts";
@@ -10,13 +11,17 @@ export interface OwnedTable {
   get(key: string): string | undefined;
   /** The first keys of a range, or the last ones in reverse. */
   keys(range: Interval, limit: number, isDescending?: boolean): string[];
-  /** As `keys`, with the texts that the same read can give. */
+  /** Like `keys`, with each key's text if the same read returns it. */
   entries(range: Interval, limit: number, isDescending: boolean): ScanEntry[];
-  /** Null deletes the key. */
+  /** Writes a key, or deletes it if `text` is null. */
   set(key: string, text: string | null): void;
 }
 
-/** @param write Stores a change, so that `reader` has it. */
+/**
+ * The table of the keys that the entity `owner` has in a store.
+ *
+ * @param write Stores a change, which `reader` must then see.
+ */
 export function storedTableOf(
   owner: string,
   reader: Rows,
@@ -24,7 +29,7 @@ export function storedTableOf(
 ): OwnedTable {
   const start = headKeyOf(owner);
   const stored = rowKeyOf(start);
-  // Of printable ASCII only the backslash is escaped, which keeps the order.
+  // `rowKeyOf` escapes only the backslash among printable ASCII, so keys keep their order.
   const storedKeyOf = (key: string) => stored + rowKeyOf(key);
   return {
     get: (key) => reader.get("entity", storedKeyOf(key)),

@@ -1,5 +1,6 @@
-// Frees the rows that a large deletion has only hidden. It deletes them by ordinary records, so all replicas, copies and
-// backups lose the same keys, and a crash or a failover goes on where it was.
+// Frees the rows that a large deletion has only marked as dead. The purge deletes them by ordinary
+// records, so all replicas, copies and backups lose the same keys, and it resumes after a crash or
+// a failover. An entity with dead rows has a "mark": a key with `purgePrefix`.
 
 import { ownerOf, purgeKeyOf, purgePrefix } from "../../contract/owned_keys.ts";
 import { unlessThrown } from "../../error.ts";
@@ -25,11 +26,17 @@ export class Purge {
   #mayHaveWork: boolean;
   #isSet = false;
   #isFirst = false;
-  /** Entities take turns, so that a huge one keeps no other waiting. */
+  /**
+   * The key at which to look for the next mark. Entities take turns, so a huge one starves no
+   * other.
+   */
   #from = purgePrefix;
   /** The marks of the entities whose heads cannot be read. The next start tries them again. */
   readonly #damaged = new Set<string>();
-  /** The agent's position after the latest step. The next one waits until that is committed. */
+  /**
+   * The agent's record count after the last purge step. The next step waits until those records are
+   * committed.
+   */
   #position = 0;
 
   constructor(data: AgentData) {
@@ -42,7 +49,7 @@ export class Purge {
     return this.#mayHaveWork && !this.#isSet;
   }
 
-  /** Call this when an entity gets a mark. */
+  /** Schedules the purge. Call this when an entity has been marked for it. */
   wake(): void {
     this.#isFirst ||= !this.#mayHaveWork;
     this.#mayHaveWork = true;

@@ -1,5 +1,6 @@
-// Counts the rows of a collection by segments of their order. A step can so delete a range of any size, and know how many
-// rows are left, after reading only the two segments at its ends.
+// Counts the rows of a collection in segments: runs of consecutive ids. So a step can delete a
+// range of any size, and know how many rows are left, after reading only the rows of the two
+// segments at its ends.
 
 import { assert } from "../../error.ts";
 import type { Interval } from "../../store_index.ts";
@@ -7,17 +8,17 @@ import type { CollectionHead, Segment } from "../records/owned_head.ts";
 import { successorOf } from "../records/intervals.ts";
 import type { OwnedTable } from "./owned_table.ts";
 
-/** All positions are below this. */
+/** An upper bound of all positions, which are the sort keys of rows' ids. */
 export const endPosition = "~";
 
 export interface SegmentOptions {
   readonly table: OwnedTable;
-  /** The start of the keys of the segments. */
+  /** The key prefix of the collection's segments. */
   readonly prefix: string;
   readonly head: CollectionHead;
-  /** A segment is split when it has twice as many rows. */
+  /** The target number of rows in a segment. A segment is split when it has twice as many. */
   readonly size: number;
-  /** The first positions of the rows in a range. */
+  /** Lists the positions of the first `limit` rows in a range. */
   readonly positions: (range: Interval, limit: number) => string[];
 }
 
@@ -68,7 +69,10 @@ export class Segments {
     return total;
   }
 
-  /** Writes a segment that has lost rows. Without its first row it begins at the next one, and without any it ends. */
+  /**
+   * Writes a segment that has lost rows. If it has lost its first row, it now begins at the next
+   * one. If it is empty, it is removed.
+   */
   #shrink({ from, count }: Segment, hasLostFirst: boolean): void {
     const { table, prefix, head, positions } = this.#options;
     assert(count >= 0, "a segment has counted each of its rows");

@@ -1,4 +1,5 @@
-// Collects what a step changes in the collections with `feed`. At its end, they go to their logs, and subscribers are told.
+// Collects a step's changes to the collections with `feed`. When the step ends, they are appended
+// to the change logs (change_log.ts), and subscribers are notified.
 
 import { changedType } from "../../messages/changes.ts";
 import { dataOf, type Step, type StepRows, volatilePart } from "../step.ts";
@@ -8,7 +9,7 @@ import { ChangeLog, type LoggedChange, usualLogSizes } from "./change_log.ts";
 import { logNameOf } from "../../contract/owned_keys.ts";
 import { allPositions } from "./entity_rows.ts";
 
-/** Differs for each start of an agent. */
+/** A short text that identifies the agent's current start. */
 export const startMarkOf = (step: Step): string =>
   volatilePart(step, "ovid.start", () => Math.floor(Math.abs(step.wallNow)).toString(36));
 
@@ -34,7 +35,10 @@ export function logging(
   if (all.at(-1) !== change) all.push(change);
 }
 
-/** Deletes the log that earlier code has kept, since the rows now change without it. Its readers then learn of the gap. */
+/**
+ * Deletes the change log of a collection that no longer has `feed`, since its rows now change
+ * unlogged. Readers of the log then learn that they have missed changes.
+ */
 function dropLog(rows: HandlerRows, collection: string): void {
   rows.deleteRange(logNameOf(collection), allPositions);
 }

@@ -1,4 +1,5 @@
-// Binds the rows of the handler's entity to its step: their changes are records of that step, so a throw takes them back.
+// Binds the rows of the handler's entity to its step. Changes to rows are records of that step, so
+// they are rolled back if the handler throws.
 
 import { purgeKeyOf, purgeMark, reservedKeyAdvice } from "../../contract/owned_keys.ts";
 import { assert } from "../../error.ts";
@@ -25,10 +26,11 @@ export function rowsOfStep(step: Step): StepRows<HandlerRows> {
   return scope.rows as StepRows<HandlerRows>;
 }
 
-/** The rows of an entity, with the items of the arrays in its state. */
+/** The rows of an entity, including the items of arrays that are not migrated to rows yet. */
 export function entityRowsOf(step: Step, key: string, state: unknown): HandlerRows {
   const { definition } = step.instance;
-  // No deploy can check the data of a sandbox, or an entity that earlier code creates meanwhile.
+  // A deploy checks for reserved keys, but it sees neither a sandbox's data nor the entities that
+  // earlier code creates meanwhile.
   const reserved = dataOf(step).hasOwned ? undefined : reservedKeyIn(dataOf(step).entities);
   if (reserved !== undefined) throw new Error(`Cannot use rows: ${reservedKeyAdvice(reserved)}`);
   const stored = storedRowsOf(step, key);
@@ -58,7 +60,10 @@ export function deleteRows(step: Step): void {
   finishRows(step);
 }
 
-/** Writes the head of the handler's entity, and its mark if it has rows to purge. */
+/**
+ * Ends the step's use of rows: writes the change logs and the entity's head, and marks the entity
+ * for the purge if it has dead rows.
+ */
 export function finishRows(step: Step): void {
   const { key = "", isDetached } = step.scope ?? {};
   const own = rowsOfStep(step);

@@ -4,7 +4,7 @@
 import { type RowId, rowLimits } from "../../contract/rows.ts";
 
 export class TouchedRows {
-  /** By collection and id. A text is undefined if it is not known. */
+  /** The touched rows' texts, by collection and id. A text is undefined if it is not known. */
   readonly #texts = new Map<string, Map<RowId, string | undefined>>();
   #count = 0;
 
@@ -26,7 +26,7 @@ export class TouchedRows {
     );
   }
 
-  /** Call this when a range or a whole collection is deleted. */
+  /** Drops the cached texts of a collection. Call this when a range or all of it is deleted. */
   forgetTexts(name: string): void {
     const texts = this.#texts.get(name);
     texts?.forEach((_, id) => texts.set(id, undefined));

@@ -165,7 +165,10 @@ export class RowAccess implements RowCollection<Fields, unknown> {
     return this.#read(act, change);
   }
 
-  /** Names the act in the message of an error. A store's error must reach the host unchanged. */
+  /**
+   * Runs `read` on the entity's rows, and names `act` in the message of its error. A store's error
+   * must reach the host unchanged.
+   */
   #read<T>(act: string, read: (rows: HandlerRows) => T): T {
     this.#step.requireOpen();
     try {

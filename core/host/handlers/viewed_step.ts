@@ -78,13 +78,18 @@ export class ViewedStep implements ViewReader {
   }
 }
 
-/** An instance of a class hands out its parts without views. They are compared too, up to about so many. */
+/**
+ * The most keys and values of a class instance that are compared. An instance hands out its parts
+ * without views.
+ */
 const instancePartsMax = 200;
 
 /** About how many values of a volatile state one step searches. Larger collections are skipped. */
 const searchedValuesMax = 200;
 
-/** Marks the objects with more keys than that, since even counting them takes long. */
+/**
+ * Marks the objects with more than `searchedValuesMax` keys, since even counting those takes long.
+ */
 const wideObjects = weakField<true>();
 
 /** The unprotected `parts` that the author's volatile state holds, as far as a short search outside of views finds them. */

@@ -25,7 +25,10 @@ export const wordsPrefix = "words ";
 export const projectionPrefix = "projection ";
 export const skippedPrefix = "skipped ";
 
-/** What comes before each key of a collection's index, and nothing for the entities'. Self-contained. */
+/**
+ * The key prefix of a collection's index; empty for the index of the entities. Sent to threads as
+ * source code, so it must be self-contained.
+ */
 export const indexPrefixOf = (collection: string | undefined): string =>
   collection === undefined ? "" : `rows:${collection}:`;
 

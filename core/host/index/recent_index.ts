@@ -34,7 +34,7 @@ interface StoredEntries {
   backlog: number;
 }
 
-/** The characters of words after which a limited update ends early. */
+/** An update with a limit ends early once it has indexed this many characters of words. */
 const wordsLengthMax = 500_000;
 
 export class RecentIndex {
@@ -51,7 +51,7 @@ export class RecentIndex {
   /** The row keys of those in `present` that the code cannot index. */
   readonly #unindexed = new Set<string>();
   #hasWords = false;
-  /** Undefined until a count needs it. */
+  /** The recent entities as the store has them; undefined until a count needs them. */
   #stored: StoredEntries | undefined;
 
   constructor(entities: RecentSource, index: EntityIndex) {
@@ -93,7 +93,7 @@ export class RecentIndex {
     for (const rowKey of this.#rowKeys) this.noteWritten(textOfRowKey(rowKey));
   }
 
-  /** Has later updates index the words too, which only a search needs. */
+  /** Makes later updates index the entities' words too, which only a search needs. */
   includeWords(): void {
     if (this.#hasWords) return;
     this.#hasWords = true;

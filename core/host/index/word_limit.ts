@@ -10,7 +10,10 @@ import { isObject } from "../../data/record.ts";
 import { isUnspaced, wordsIn } from "../../text/words.ts";
 
 interface TextSize {
-  /** The different words. In a run without spaces, each pair of neighbouring characters is one. */
+  /**
+   * How many distinct words the text has. In a run without spaces, each pair of neighbouring
+   * characters is a word.
+   */
   readonly words: number;
   /** The characters, with those that normalization adds. */
   readonly length: number;
@@ -18,7 +21,9 @@ interface TextSize {
 
 const sizeMax: TextSize = { words: 100_000, length: searchLengthMax };
 
-/** A text of so many characters cannot exceed a limit, since none gives it more than four words. */
+/**
+ * A text up to this length cannot exceed a limit, since no character yields more than four words.
+ */
 const safeLength = sizeMax.words / 4;
 
 /** Whether a text is long enough to need {@linkcode WordLimit.require}. */

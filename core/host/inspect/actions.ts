@@ -41,11 +41,12 @@ export function actOnWork(
 ): Results["ovid.work"] {
   const work = findWork(step, id);
   if (work === undefined || isMarker(work)) return {};
-  // The dedup table stores this answer, and a stack is never stored.
+  // Leave out `thrownAt`: the dedup table stores this answer, and stacks are never stored.
   const { thrownAt: _, ...before } = viewOfWork(step, id, work);
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
   const problem = validateAction(step, action, work);
-  // A command without a stamp gets the reason that no stamp would remove.
+  // If a command has no stamp and the action is invalid anyway, report that, and not the missing
+  // stamp.
   const isChecked = stamp !== undefined && (stamp !== blankStamp || problem === undefined);
   if (isChecked && isStale(step, action, [id, work], stamp)) {
     return { work: before, isSkipped: true, isStale: true };
@@ -108,7 +109,7 @@ export function validateAction(step: Step, action: WorkAction, work: Work): stri
   const { definition } = step.instance;
   const problem = validateGivenUp(step, action, work);
   if (problem !== undefined) return `${problem}; cancel takes it off the list`;
-  // Only the hold keeps such an activity from having its effect a second time.
+  // Only the hold keeps an activity with a lost result from having its effect a second time.
   if (action === "release" && hasLostResult(work)) {
     return "it has succeeded, and its result could not be stored; resolve it, or retry runs it again";
   }

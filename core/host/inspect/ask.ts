@@ -93,7 +93,10 @@ const failed = (code: string, error: unknown): ItemAnswer => ({
   error: { code, why: String(failureOf(undefined, error).why) },
 });
 
-/** Whether a list is that of a run. A gateway is no client either, but it never asks durably. */
+/**
+ * Whether a workflow run has asked for this list: the question is durable, and not from a client.
+ * A gateway is no client either, but it never asks durably.
+ */
 const isOfRun = (step: Step): boolean =>
   optionsOf(step.scope?.tag)?.durable === true && !step.isClient(step.from);
 

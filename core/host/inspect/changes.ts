@@ -40,7 +40,10 @@ export function changesOf(step: Step, query: ChangesQuery): ChangesResult {
   return rows === undefined ? emittedAfter(step, query) : rowChangesAfter(step, rows, query);
 }
 
-/** The position of each entity of a list, for a subscription that goes on from its page; undefined if none can. */
+/**
+ * The current change position of each entity that a list of rows names, so that a subscription can
+ * resume from the page. Undefined if no subscription could.
+ */
 export function positionsOf(
   { restoreName }: Step,
   collection: ListedCollection,
@@ -66,7 +69,9 @@ function rowChangesAfter(step: Step, name: string, { key, position }: ChangesQue
   if (start === undefined) return { changes: [[end, missed]], position: end };
   const logged = log.after(start).take(changesMax).toArray();
   const changes: Changes = [];
-  /** Where each row has changed last. Its earlier changes would only show the same row again. */
+  /**
+   * The index of each row's last change. Its earlier changes would only show the same row again.
+   */
   const latest = new Map(logged.map(([change], at) => [change, at]));
   let length = 0;
   for (const [at, [change, place]] of logged.entries()) {
@@ -79,7 +84,10 @@ function rowChangesAfter(step: Step, name: string, { key, position }: ChangesQue
   return { changes, position: reached, ...reached !== end && { hasMore: true } };
 }
 
-/** A change, and about its characters. A row that cannot be read counts as a gap, so its reader lists it and sees why. */
+/**
+ * A logged change as its reader gets it, and its approximate length. An unreadable row is reported
+ * as a gap, so that the reader lists the rows and sees the error.
+ */
 function showChange(
   step: Step,
   collection: ListedCollection,
@@ -101,7 +109,10 @@ function showChange(
   }
 }
 
-/** The bounds that a handler has given. A bound that ends in `!` comes right after its id. */
+/**
+ * Converts an interval of sort keys back to the bounds that a handler gave. A sort key that ends in
+ * `!` comes right after its id.
+ */
 function rangeOf([low, high]: Interval): RowRange {
   const idOf = (bound: string) => valueOfSortKey(`${bound.slice(0, -1)} `) as RowId;
   // An end that the handler has left open is no sort key.
@@ -112,7 +123,10 @@ function rangeOf([low, high]: Interval): RowRange {
   };
 }
 
-/** A reader without a position, or behind a gap, begins with the attempts that run now. */
+/**
+ * The events that an entity's activities have emitted after a position. A reader without a
+ * position, or after a gap, begins with the attempts that are running now.
+ */
 function emittedAfter(step: Step, { key, position }: ChangesQuery): ChangesResult {
   const log = emittedLogOf(step);
   const start = `${startMarkOf(step)}.`;

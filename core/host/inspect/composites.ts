@@ -6,13 +6,16 @@ import { type Composite, nameOfComposite } from "../../contract/sortable.ts";
 import { compositePrefixOf } from "../../data/sort_key.ts";
 import { type FieldCondition, type Interval, onlyValueOf } from "../../store_index.ts";
 
-/** The entities in the order of one field: all of them, or those that meet some conditions. */
+/**
+ * A part of the index that is sorted by one field. It has all entities, or those that meet some
+ * conditions.
+ */
 export interface SortedRange {
-  /** The field of the index that has them. */
+  /** The index field to scan: the ordering field itself, or a composite. */
   readonly field: string;
-  /** What comes before the sort key of the ordering field in each of their values. */
+  /** The prefix of the range's values. The sort key of the ordering field follows it. */
   readonly prefix: string;
-  /** The conditions that all of them meet. */
+  /** The conditions that all entities in the range meet. */
   readonly met: readonly FieldCondition[];
 }
 
@@ -35,7 +38,7 @@ export function sortedRangeOf(
   return range;
 }
 
-/** An interval of the ordering field, as one of the range's own field. */
+/** Converts an interval of the ordering field to an interval of the range's `field`. */
 export const intervalIn = ({ prefix }: SortedRange, [low, high]: Interval): Interval => [
   prefix + low,
   prefix + high,

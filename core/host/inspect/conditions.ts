@@ -51,7 +51,7 @@ function searchTermsOf(search: string, hasOldWords: boolean): readonly SearchTer
   return old.length === 0 || old.length > queryLimits.searchWords ? terms : eitherOf([terms, old]);
 }
 
-/** The fields on which it depends whether an entity passes a filter. */
+/** The fields that a filter reads. */
 export function fieldsIn({ conditions, terms }: IndexFilter): string[] {
   return [
     ...new Set(conditions.map(({ field }) => field)),
@@ -75,7 +75,10 @@ export function requirePlace(order: SortOrder, place: string, option: string): v
   });
 }
 
-/** A condition has `intervals` exactly if it has a range operator, also beside `sortKeys`. */
+/**
+ * Converts the operators of one field to index conditions. A condition has `intervals` exactly if
+ * the field has a range operator, even if it has `sortKeys` too.
+ */
 function conditionsOf(field: string, operators: Operators, asText: boolean): FieldCondition[] {
   const sortKeysOf = (values: readonly IndexValue[]): string[] =>
     (asText ? values.flatMap((text) => meaningsOf(text, "in")) : values).map(sortKeyOf);

@@ -23,7 +23,7 @@ export type Counted = Results["ovid.count"] & Pick<Found<never>, "problems">;
 interface Counter {
   readonly order: SortOrder;
   readonly problems: string[];
-  /** Undefined if the count must wait for all writes. */
+  /** What the count depends on; undefined if it must wait for all writes. */
   readonly reads: ListReads | undefined;
   totals(from: string, room: number): StepTotals;
 }
@@ -108,7 +108,7 @@ function indexCounterOf(
   };
 }
 
-/** A count goes by the field of its first range, and otherwise by key. */
+/** The order in which a count scans: by the field of its first range condition, or else by key. */
 function orderOfCount({ conditions }: IndexFilter): SortOrder {
   const range = conditions.find(({ sortKeys }) => sortKeys === undefined);
   return range === undefined ? [] : [{ field: range.field, isDescending: false }];

@@ -51,7 +51,9 @@ const staleMax = 16;
 /** The sort keys of all values. */
 const anyValue: Interval = [endOf(missingSortKey), allSortKeys[1]];
 
-/** The index that a question reads, and what it is made of. */
+/**
+ * The index that a list or a count reads: its stored data, its definition and its recent entities.
+ */
 export interface IndexedSource {
   readonly base: IndexedData;
   readonly definition: AgentDefinition;
@@ -84,9 +86,9 @@ export function requireReady(base: IndexedData, field: string, needsOrder = fals
 }
 
 export class IndexReader {
-  /** Undefined for the index of the entities. */
+  /** The collection whose rows are indexed; undefined for the index of the entities. */
   readonly collection: ListedCollection | undefined;
-  /** The agent, or the stand-in of the collection. */
+  /** The definition of the agent, or for rows that of the collection's stand-in agent. */
   readonly definition: AgentDefinition;
   readonly #step: Step;
   readonly #base: IndexedData;
@@ -103,7 +105,7 @@ export class IndexReader {
     this.#step = step;
     this.#base = base;
     this.#recent = recent;
-    // A claim has prepared the index before its handler changed the entity.
+    // A check of `unique` has already prepared the index, before its handler changed the entity.
     if (step.scope?.isQuery) prepareIndex(base);
     sampleIndex(base);
     recent.update(definition);
@@ -187,7 +189,10 @@ export class IndexReader {
     return this.#base.index.keysOf(prefix);
   }
 
-  /** Whether some entity has a value of a field in an interval. Many stale ones count too. */
+  /**
+   * Whether some entity has a value of a field in an interval. With more than `staleMax` stored
+   * matches this is true, even if all of them are stale.
+   */
   hasValue(field: string, interval: Interval = anyValue): boolean {
     if (this.present.tallies(field, interval, 1).length > 0) return true;
     return this.readStored((stored) => {
@@ -260,7 +265,7 @@ export class IndexReader {
    * @throws {OvidError} `store.corrupt` unless the entity meets the conditions.
    */
   confirmMatch({ conditions }: IndexFilter, rowKey: string, row: FieldsRow): void {
-    // Most entities of a page have the same values there as the one before.
+    // Skip the check if the filtered fields equal those of the last confirmed entity, as most do.
     let isKnown = true;
     for (const { field } of conditions) {
       isKnown &&= this.#confirmed !== undefined && row.fields[field] === this.#confirmed[field];
@@ -339,7 +344,10 @@ export class IndexReader {
     return `${option}: the index has no field ${JSON.stringify(field)}, ${expected}`;
   }
 
-  /** Some fields that the index certainly has. A row has no initial state that would tell. */
+  /**
+   * Some fields that the index certainly has. Rows have no initial state, so their fields are read
+   * from the index.
+   */
   get #someFields(): string[] {
     if (this.collection === undefined) return Object.keys(this.initialFields());
     const fields = this.readStored((stored) => stored.fields(4 * indexLimits.fields));

@@ -22,7 +22,10 @@ const marginBytes = 32_768;
 export const listItemOf = (entity: EntitySummary, wantsText: boolean): ListItem =>
   wantsText && entity.error === undefined ? JSON.stringify(entity) : entity;
 
-/** The long `item` of an entity, in a form that a message can hold. That may be a failure. */
+/**
+ * Returns the long `item` of an entity if a message can hold it. Otherwise returns the entity as an
+ * object, or a failure in its place.
+ */
 export function withinLimits(
   item: ListItem,
   entity: EntitySummary,

@@ -19,13 +19,19 @@ import type { Seek } from "./seeks.ts";
 import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import { encodeData } from "../../data/data.ts";
 
-/** With more entities that wait for a purge, their heads are not read to tell whether that concerns a list. */
+/**
+ * The most entities awaiting a purge whose heads a list reads. With more, a list of all entities
+ * assumes that the index has deleted rows.
+ */
 const marksMax = 16;
 
 export class ListedCollection {
   readonly name: string;
   readonly codec: RowCodec;
-  /** The entities whose rows are wanted, in the order of their keys in the store; undefined for any. */
+  /**
+   * The keys of the entities whose rows are wanted, in the store's order; undefined for all
+   * entities.
+   */
   readonly owners: readonly string[] | undefined;
   readonly #step: Step;
   readonly #rows = new Map<string, EntityRows>();
@@ -97,7 +103,10 @@ export class ListedCollection {
       true;
   }
 
-  /** Whether a row that the index has is deleted. One whose head is damaged is not, so that its list fails. */
+  /**
+   * Whether an indexed row is deleted, and waits for its purge. False if its entity's head is
+   * damaged, so that the list reports the damage.
+   */
   isHidden(rowKey: string): boolean {
     if (!this.hasHidden) return false;
     const key = textOfRowKey(rowKey);

@@ -31,7 +31,7 @@ import type { IndexFilter } from "../../store_index.ts";
 /** The failure of a listed entity whose former fields may be wrong by now. */
 const unindexed = { code: "threw", why: "the code cannot index it, so its fields are unknown" };
 
-/** A page so far, and what it has read, if it need not wait for all writes. */
+/** A page so far. `reads` is what it depends on, and is missing if it must wait for all writes. */
 export type ListPart = { readonly found: Found<ListItem>; readonly reads?: ListReads };
 
 /**

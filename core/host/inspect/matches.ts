@@ -76,14 +76,20 @@ interface Cursor {
   read<T>(read: (index: StoreIndex) => T): T;
   /** Whether the index may be out of date for an entity. */
   isStale(rowKey: string): boolean;
-  /** Descending, so that the next one is last. */
+  /** The places of the matches, in descending order, so that the next one is last. */
   places: string[];
   /** Where the next read begins; undefined at the end. */
   rest: string | undefined;
-  /** The size of its next stretch, and how many places that gives at most. */
+  /**
+   * How many entities the next stretch (stretches.ts) may look up. `limit` is how many places it
+   * returns at most.
+   */
   size: number;
   limit: number;
-  /** How many more entities it would look up to fill a read, at the rate of its last stretch. */
+  /**
+   * How many more entities the cursor would look up to fill a read, at its last stretch's match
+   * rate.
+   */
   likelySize: number;
   /** How many more entities its stretches may look up. */
   budget: number;
@@ -94,7 +100,10 @@ interface Cursor {
 /** The most places of a first read and of a later one, and roughly the characters of a later one. */
 const readMax = { first: 256, later: 2048, length: 4_000_000 };
 
-/** A scan is slow once it has passed so many entities, and so many for each that is wanted. */
+/**
+ * A scan counts as slow once it has passed `passed` entities, and `factor` times as many as are
+ * wanted.
+ */
 const slowMin = { passed: 1000, factor: 10 };
 
 class Matches {

@@ -25,7 +25,10 @@ export type Found<Item> = {
   readonly problems?: readonly string[] | undefined;
   /** The entities that may belong in the list, but whose fields are unknown; see unplaced.ts. */
   readonly unplaced?: readonly FailedEntity[];
-  /** In a first page of rows: where each of their entities' changes stood. */
+  /**
+   * Only in a first page of rows: the change position of each entity, from which a subscription can
+   * resume.
+   */
   readonly positions?: readonly (readonly [key: string, position: string])[] | undefined;
 };
 
@@ -41,9 +44,12 @@ export interface Scan<Item> {
   readonly order?: SortOrder;
   /** Counts the reads that the scan causes. */
   readonly store?: { readonly reads: number };
-  /** Set if a seek may give up before its end. It then tells the place from which it has read nothing. */
+  /** Set if a seek may give up early. `stoppedAt` is then the first place that it has not read. */
   readonly end?: { readonly stoppedAt: string | undefined };
-  /** Takes about how many more places will be read, so that a seek need not read far ahead. */
+  /**
+   * Tells the scan about how many more places will be read, so that its seeks need not read far
+   * ahead.
+   */
   readonly expect?: (count: number) => void;
   /** The item at a position; undefined if it does not match after all, as for a stale index row. */
   itemAt(place: string): Item | undefined;

@@ -22,10 +22,10 @@ import { mergePositions } from "../../messages/changes.ts";
 
 export interface RowListing {
   readonly collection: ListedCollection;
-  /** Undefined if the list needs the index. */
+  /** The key ranges that serve the list; undefined if it needs the index. */
   readonly ranges: RowRanges | undefined;
   readonly question: ListQuestion;
-  /** As for `listEntities`. */
+  /** What the shards before this one have found. */
   readonly earlier: Found<ListItem> | undefined;
   readonly wantsTexts: boolean;
 }

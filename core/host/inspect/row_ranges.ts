@@ -23,7 +23,10 @@ import type { ItemStream } from "./pages.ts";
 import type { StepTotals } from "./totals.ts";
 import { messageOf } from "../../error.ts";
 
-/** A row of a page, with its text if that was read with its key; or an entity's head, with why it is lost. */
+/**
+ * A row's key, with its text if the same read has returned it. For an entity whose head is lost:
+ * the head's key and the error.
+ */
 export type RangeItem = readonly [rowKey: string, text?: string | Error | undefined];
 
 /** How many entities one step visits, and how many rows it counts one by one. */
@@ -53,7 +56,10 @@ export class RowRanges {
     this.#ids = ids;
   }
 
-  /** Undefined if a question needs the index. That depends on no data, so all shards and steps agree. */
+  /**
+   * The key ranges that answer a question; undefined if it needs the index. The choice depends on
+   * no data, so all shards and steps agree.
+   */
   static of(step: Step, collection: ListedCollection, question: Question): RowRanges | undefined {
     const { search, by = "key", sum } = question;
     const { owners, hasIndex } = collection;
@@ -126,7 +132,10 @@ export class RowRanges {
     return totals;
   }
 
-  /** An entity's rows. In a list by key, the loss of its head is an item, so that the others are still listed. */
+  /**
+   * An entity's rows. In a list by key, a lost head is returned as an error, so that the other
+   * entities are still listed.
+   */
   #rowsOrLoss(owner: string): EntityRows | Error {
     try {
       return this.#collection.rowsOf(owner);
@@ -173,10 +182,10 @@ export class RowRanges {
   }
 }
 
-/** What a question is about: the entities, unless it has a collection. */
+/** What a list or a count reads: the rows of `collection`, or else the entities. */
 export interface ListSubject {
   readonly collection?: ListedCollection;
-  /** Set if its rows can be read without an index. */
+  /** Set if the collection's rows can be read without an index. */
   readonly ranges?: RowRanges | undefined;
 }
 

@@ -34,9 +34,9 @@ export interface StretchRequest extends IndexFilter {
   readonly composites?: readonly Composite[];
   /** The place at which the stretch begins. */
   readonly from: string;
-  /** How many entities it may look up one by one. */
+  /** How many entities the stretch may look up one by one. */
   readonly size: number;
-  /** How many places a list reads of it at most. */
+  /** The most places that a list reads from the stretch. */
   readonly limit?: number;
   /** How many more entities a list would look up in its order, judging by its last stretch. */
   readonly likelySize?: number;
@@ -48,7 +48,7 @@ export interface Stretch {
   readonly scan: IndexScan;
   /** The place at which the next stretch begins; undefined after the last one. */
   readonly rest: string | undefined;
-  /** If it reads all entities of a condition or a search: about how many they are. */
+  /** Set if the stretch reads all entities of a condition or a search: about how many there are. */
   readonly wholeCount?: number;
 }
 
@@ -62,10 +62,13 @@ interface CountedSource {
   readonly count: number;
 }
 
-/** What a count spends on an entity, as a share of looking it up. */
+/** The cost of counting one entity, as a fraction of the cost of looking it up. */
 const shares = { sequential: 1 / 8, words: 1 / 4 };
 
-/** Reading all entities of a condition ends the list, so that may cost several stretches. */
+/**
+ * Reading all entities of a condition may cost as much as this many stretches, since it finishes
+ * the list.
+ */
 const wholeFactor = 4;
 
 export function stretchOf(index: StoreIndex, request: StretchRequest): Stretch {
@@ -102,8 +105,9 @@ function wholeMaxOf(request: StretchRequest): number {
 }
 
 /**
- * The size of a stretch that fills a read, if a list only bounds the first field of its order,
- * within a composite or not. Every entity of a stretch then matches. It is twice the limit, since a stretch ends before any ties.
+ * The size of a stretch that is sure to fill a read, since all of its entities match. That holds if
+ * the list only bounds the first field of its order, within a composite or not; otherwise this is
+ * undefined. The size is twice the limit, since a stretch ends before any ties.
  */
 function sureSizeOf(request: StretchRequest): number | undefined {
   const { conditions, terms, order: [first], size, limit, composites } = request;

@@ -26,7 +26,7 @@ export interface CountQuery extends IndexQuery, Aggregation {
   readonly room: number;
 }
 
-/** `rest` is the place at which the next step begins. */
+/** The totals of one step. `rest` is the place at which the next step begins. */
 export type StepTotals = IndexTotals & { readonly rest?: string | undefined };
 
 /** The limits of a step that reads its entities one by one. */
@@ -52,7 +52,7 @@ export function totalsOf(query: CountQuery): StepTotals {
   return totals !== undefined && lengthOf(totals) <= query.room ? totals : readTotals(query);
 }
 
-/** At least the characters that the values and their counts take in a message. */
+/** An upper bound of the characters that the values and their counts take in a message. */
 function lengthOf({ counts }: IndexTotals): number {
   let length = 0;
   for (const sortKey of counts.keys()) length += lengthOfCount(sortKey);

@@ -21,7 +21,7 @@ export function arraysIn({ derived }: AgentDefinition, state: unknown): Migrated
 export class ArrayItems {
   readonly array: MigratedArray;
   readonly #items: readonly unknown[];
-  /** Sorted, disjoint and not empty. */
+  /** The ids of the items that are left, as sorted, disjoint, non-empty ranges. */
   #left: readonly IdRange[];
 
   /** @param text The text of the key that lists the ids, if the entity has it. */
@@ -79,7 +79,10 @@ export class ArrayItems {
     return count - this.count;
   }
 
-  /** The text of an item as a row. By default it has the version before, so it takes the collection's steps from `from` on. */
+  /**
+   * Encodes an item as a row. By default the row has the version before `from`, so the collection's
+   * `upgrade` steps from that version on apply to it.
+   */
   rowOf(id: number, version = this.array.version - 1): string {
     return encodePart({ version, state: this.#items[id - 1] }, 0, new Sharing());
   }

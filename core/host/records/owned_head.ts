@@ -1,38 +1,48 @@
-// The head of an entity that owns rows: one key that says which of its other keys count.
+// The head of an entity that owns rows: one key that lists its collections, and the ranges of
+// deleted keys that wait for their purge.
 
 import { readJson } from "../../data/json.ts";
 import type { Interval } from "../../store_index.ts";
 import { isOwnedKey } from "../../contract/owned_keys.ts";
 
 export interface Head {
-  /** The last life that a collection has got. */
+  /** The highest {@linkcode CollectionHead.life} that has been assigned. */
   lives: number;
-  /** By name. They include those that the present code does not declare. */
+  /** The entity's collections by name, including those that the present code does not declare. */
   readonly collections: Map<string, CollectionHead>;
   /** The keys that are deleted, and wait for their purge. */
   dead: readonly Interval[];
 }
 
 export interface CollectionHead {
-  /** A part of each of its keys. A new life deletes all rows at once, and their ids can be used again at once. */
+  /**
+   * The collection's generation, which is part of each of its keys. Starting a new one deletes all
+   * rows at once, and frees their ids for reuse.
+   */
   readonly life: number;
   count: number;
   /** The highest numeric id so far, or 0. */
   last: number;
-  /** Its last segment (../collections/segments.ts), which most new rows fall into. */
+  /** The collection's last segment (../collections/segments.ts), which most new rows fall into. */
   tail: Segment;
 }
 
 /** The rows from a position up to the next segment. A position is the sort key of an id. */
 export interface Segment {
-  /** The position of its first row; "" for the first segment. So no deleted id stays in one. */
+  /**
+   * The position of the segment's first row, so that no deleted id stays stored; "" for the first
+   * segment.
+   */
   readonly from: string;
   readonly count: number;
 }
 
 export const usualSegmentSize = 1024;
 
-/** The starts of the keys of a collection's rows and segments, and the end of both. They follow the key of the head. */
+/**
+ * The key prefixes of a collection's rows and of its segments, and an upper bound of both. All are
+ * relative to the key of the head.
+ */
 export function keysOf(name: string, { life }: Pick<CollectionHead, "life">) {
   return { rows: `${name} ${life} `, segments: `${name} ${life}#`, end: `${name} ${life}$` };
 }

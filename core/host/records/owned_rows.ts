@@ -15,7 +15,7 @@ import { type Head, parseHead, parseOwnKey } from "./owned_head.ts";
 import { hasKey } from "./intervals.ts";
 import { ArrayItems, arraysIn } from "./array_items.ts";
 
-/** The table of the entities. */
+/** Reads a store's table of entities, which also has the keys that they own. */
 export interface OwnedSource {
   /** As `EntityCache.allKeys`. */
   allKeys(from: string, limit: number): string[];

@@ -77,7 +77,8 @@ export class ReplaySample {
         `A restart would change ${loss.field} after ${name}: ${loss.why}. Change the state only in apply, and only from its record`,
       );
     }
-    // An earlier step or `durable` has caused this one, so failing this step would not remove it.
+    // This loss comes from an earlier step or from `durable`, so failing this step would not remove
+    // it.
     if (before.loss !== undefined) {
       this.#dueAt.set(name, now + budgets.pauseMs);
       noteLoss(step, name, before.loss);

@@ -25,11 +25,16 @@ export type ReplayedStep = Step & {
 export interface ReplayComparison {
   /** The state that the records give; undefined if there is nothing to compare. */
   readonly replayed?: unknown;
-  /** Its `first` is the handler's value, and its `second` that of the replay. */
+  /**
+   * Where the two states differ. `first` is the handler's value, and `second` that of the replay.
+   */
   readonly difference?: StateDifference | undefined;
 }
 
-/** A state as a store would give it back, in a list; undefined if it is not plain data. */
+/**
+ * A state after a round trip through a store, wrapped in an array; undefined if it is not plain
+ * data.
+ */
 const reloaded = (durable: unknown): unknown[] | undefined =>
   unlessThrown(() => copyData([durable], new Sharing()));
 

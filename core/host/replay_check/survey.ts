@@ -1,12 +1,16 @@
-// Measures a durable state before it is copied, and finds what a store would give back as something else. A survey has a
-// limit, and reads no getter, so it runs none of the agent's code.
+// Measures a durable state before it is copied, and finds values that would not survive a restart,
+// such as getters and subclasses. A survey has a budget, and calls no getter, so it runs none of
+// the agent's code.
 
 import { dataDepthMax, isFields, isPlainObject, kindName } from "../../data/data.ts";
 import { showPath } from "../../text/wording.ts";
 import { baseClassOf } from "../../data/stored_as_is.ts";
 import { locksCollection } from "../../data/view.ts";
 
-/** The most values that one survey visits. A field may have half of those that the earlier fields have left. */
+/**
+ * The budget of one survey, in values. Each field may use half of the remaining budget, so one
+ * large field cannot hide the others.
+ */
 export const surveyedValuesMax = 40_000;
 
 /** A place in a state that a restart would change. */
@@ -16,7 +20,7 @@ export interface RestartLoss {
 }
 
 export class StateSurvey {
-  /** How many values it has visited or listed. */
+  /** How many values the survey has visited or listed. */
   values = 0;
   /** The first getter, subclass or property that a store does not keep. */
   loss: RestartLoss | undefined;
@@ -44,7 +48,10 @@ export class StateSurvey {
     return true;
   }
 
-  /** Like the other visits, it returns false if it has ended early, at the limit or at a loss. */
+  /**
+   * Visits a value. Like the other visits, it returns false if it stops early, at the limit or at a
+   * loss.
+   */
   #visit(value: unknown): boolean {
     if (typeof value !== "object" || value === null) return true;
     if (this.loss !== undefined || this.#path.length > dataDepthMax) return false;

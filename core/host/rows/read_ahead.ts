@@ -16,7 +16,7 @@ interface Batch {
   readonly table: Table;
   readonly from: string;
   readonly last: string | undefined;
-  /** Null for a lost row. */
+  /** The rows' values by key; null for a lost row. */
   readonly values: ReadonlyMap<string, string | null>;
 }
 

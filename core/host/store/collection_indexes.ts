@@ -62,7 +62,9 @@ export class CollectionIndexes {
     return summaries.size === 0 ? undefined : summaries;
   }
 
-  /** Takes the definition that the entities have now. */
+  /**
+   * Switches all indexes to the agent's current definition, and adds those that it newly declares.
+   */
   recode(): void {
     const { entities: { code }, hasOwned } = this.#owners;
     for (const name of code.definition.derived?.rowIndexes?.keys() ?? []) {
@@ -73,7 +75,9 @@ export class CollectionIndexes {
     }
   }
 
-  /** The rows that an owned key is one of, if they have an index. */
+  /**
+   * The collection that an owned key is a row of; undefined unless that collection has an index.
+   */
   rowsOf(key: string): IndexedRows | undefined {
     return this.#byName.size === 0 ? undefined : this.get(placeOfRow(key)?.name ?? "")?.entities;
   }

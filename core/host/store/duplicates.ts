@@ -11,13 +11,18 @@ import { presentFields } from "../index/present.ts";
 import type { KeyedData, SweepFindings } from "./keyed_data.ts";
 import { sweptAtOnce } from "../sweep_pace.ts";
 
-/** The value itself may be private, and is not reported. */
+/**
+ * A unique field, and two entities that share its value. The value may be private, and is not
+ * reported.
+ */
 type Duplicate = NonNullable<SweepFindings["duplicate"]>;
 
 /** How many tallies one batch reads. */
 const talliesAtOnce = 512;
 
-/** The lowest sort key of a value that can be claimed. */
+/**
+ * The lowest sort key of a value that `unique` applies to, which excludes null and missing values.
+ */
 const firstClaimed = endOf(sortKeyOf(null));
 
 /** How many entities with one value are loaded to confirm it. */

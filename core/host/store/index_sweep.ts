@@ -81,7 +81,9 @@ export function repairIndex(data: IndexedData, batch: SweepBatch, below?: string
   return entities.keys(index.from, 1).length === 0;
 }
 
-/** Where the rows begin that are read to compare the entities from a row key on. */
+/**
+ * The places from which to read ahead, to compare the entities from a row key on with the index.
+ */
 export function comparedRows({ entities, index }: IndexedData, from: string): RowPlace[] {
   const { search, derived } = entities.code.definition;
   const starts: RowPlace[] = [["entity", from], index.placeOf(fieldsPrefix, from)];
@@ -91,8 +93,8 @@ export function comparedRows({ entities, index }: IndexedData, from: string): Ro
 }
 
 /**
- * Does what little work lets a list query or a claim use the index, so that a small store need not
- * refuse them. The running handler must not have changed any entity yet.
+ * Does the little work that lets a list or a `unique` check use the index, so that a small store
+ * need not refuse them. The running handler must not have changed any entity yet.
  */
 export function prepareIndex(data: IndexedData): void {
   const { index, entities, options: { limits } } = data;

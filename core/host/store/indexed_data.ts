@@ -8,7 +8,7 @@ import type { RecentSource } from "../index/recent_index.ts";
 import type { Rows } from "../rows/rows.ts";
 import type { StoreLimits } from "./rules.ts";
 
-/** `EntityCache` describes each member. */
+/** What an index needs of its entities. `EntityCache` describes each member. */
 export interface IndexedEntities extends RecentSource {
   readonly code: { readonly definition: AgentDefinition };
   readonly isOutdated: boolean;
@@ -19,7 +19,7 @@ export interface IndexedEntities extends RecentSource {
   fieldsRowOf(key: string): string;
 }
 
-/** `KeyedData` describes each member. */
+/** An index with its entities and their store. `KeyedData` describes each member. */
 export interface IndexedData {
   readonly index: EntityIndex;
   readonly entities: IndexedEntities;

@@ -21,7 +21,7 @@ import type { IndexedEntities } from "./indexed_data.ts";
 const idOf = (key: string) => valueOfSortKey(placeOfRow(key)?.position ?? "") as RowId;
 
 export class IndexedRows implements IndexedEntities {
-  /** Its definition stands for an agent whose state is a {@linkcode ListedRow}. */
+  /** The code that indexes the rows: a stand-in agent whose state is a {@linkcode ListedRow}. */
   code: { readonly definition: AgentDefinition };
   readLength = 0;
   readonly #name: string;
@@ -31,7 +31,7 @@ export class IndexedRows implements IndexedEntities {
   /** The keys whose index rows are out of date: for the next flush, and for the current one. */
   #changed = new Set<string>();
   #flushing = new Set<string>();
-  /** There have been at least so many keys. */
+  /** A lower bound of how many keys there have been. */
   #countMin = 0;
 
   constructor(name: string, index: EntityIndex, rows: Rows, owners: EntityCache) {
@@ -42,7 +42,7 @@ export class IndexedRows implements IndexedEntities {
     this.code = this.recode();
   }
 
-  /** Takes the definition that the entities have now. */
+  /** Switches to the agent's current definition. */
   recode(): { readonly definition: AgentDefinition } {
     const { type, version, derived } = this.#owners.code.definition;
     const definition = derived?.rowIndexes?.get(this.#name) ?? { type, version } as AgentDefinition;
@@ -69,7 +69,10 @@ export class IndexedRows implements IndexedEntities {
     return this.#changed.has(key) || this.#flushing.has(key);
   }
 
-  /** The keys that any entity owns. Skipping those of other collections could take any time, so {@linkcode rowOf} does that. */
+  /**
+   * Lists the keys that entities own, in all collections. Skipping other collections here could
+   * take unbounded time, so {@linkcode rowOf} does that.
+   */
   keys(from: string, limit: number): string[] {
     const start = rowKeyOf(ownedPrefix);
     return this.#rows.keys("entity", from > start ? from : start, limit, boundOf(start));
@@ -106,7 +109,7 @@ export class IndexedRows implements IndexedEntities {
     return formatFields({ sortable, fields, unindexed: { unknown: [anyField], words: [] } });
   }
 
-  /** These rows with the uncommitted changes of a leader, which `rows` has. */
+  /** A view of these rows that includes a leader's uncommitted changes, which `rows` has. */
   under(rows: Rows): RecentSource {
     if (rows === this.#rows) return this;
     const unwrittenKeys = () => [...this.unwrittenKeys, ...this.#keysChangedIn(rows)];

@@ -80,7 +80,10 @@ export class SweepFlushes {
     return this.#data.begun > this.#data.flushed;
   }
 
-  /** Under many updates, smaller flushes would cost throughput, and spare a list little. */
+  /**
+   * Whether a sweep on a busy box has changed enough rows for a flush. Under many updates, smaller
+   * flushes would cost throughput, and save a list little.
+   */
   get #hasEnoughBusyRows(): boolean {
     const { refusal, entities } = this.#data;
     return refusal === undefined && this.#unflushed.busy >= Math.max(busyRows, entities.changes);

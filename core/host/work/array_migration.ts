@@ -35,16 +35,22 @@ export class ArrayMigration {
   readonly #arrays: readonly MigratedArray[];
   /** The collections for which some entity may still have an array. */
   #open: ReadonlySet<string>;
-  /** The entities that are known to have an array, in the order of their next steps. */
+  /** The entities that are known to have an array, in the order in which they are migrated. */
   #found = new Set<string>();
   /** The row key at which the search goes on; undefined once it has ended. */
   #from: string | undefined = "";
   #stuck: StuckEntity | undefined;
-  /** Whether the search ends at the first entity that is stuck, since an earlier one has passed all others. */
+  /**
+   * Whether the search stops at the first stuck entity, since an earlier search has covered all
+   * others.
+   */
   #isRetry = false;
-  /** What is left of the batch of the present turn. */
+  /** How many rows and characters the current turn may still store. */
   #left = { rows: 0, length: 0 };
-  /** The agent's position after the latest step. The next turn waits until that is committed. */
+  /**
+   * The agent's record count after the latest step. The next turn waits until those records are
+   * committed.
+   */
   #position = 0;
   #isSet = false;
   readonly #paced: PacedSweep = { isUrgent: true, rowsPerMs: 0 };
@@ -63,7 +69,10 @@ export class ArrayMigration {
     return this.#open.size > 0;
   }
 
-  /** Set once only entities are left that the code cannot read or index. */
+  /**
+   * An entity that the code cannot read or index, once only such entities are left; otherwise
+   * undefined.
+   */
   get stuck(): StuckEntity | undefined {
     return this.#from === undefined && this.#found.size === 0 ? this.#stuck : undefined;
   }
@@ -151,7 +160,10 @@ export class ArrayMigration {
     this.#open = new Set();
   }
 
-  /** No handler makes such an array, so the search need not find the entities that are not committed yet. */
+  /**
+   * Searches the next batch of entities for arrays. No handler creates such an array, so
+   * uncommitted entities need not be searched.
+   */
   #search(step: Step, { rows, length }: SweepBatch): void {
     const base = baseOf(this.#data);
     const from = this.#from;
@@ -180,7 +192,7 @@ export class ArrayMigration {
     if (this.#isRetry) this.#from = undefined;
   }
 
-  /** A request may have repaired or deleted the entity. */
+  /** Restarts the search at a stuck entity, since a request may have repaired or deleted it. */
   #retryFrom(key: string): void {
     this.#from = rowKeyOf(key);
     this.#stuck = undefined;
@@ -201,7 +213,10 @@ function arraysToStore(step: Step, key: string): MigratedArray[] {
   return arrays;
 }
 
-/** An item that the collection's steps fail for is stored as it is, and fails alone like any such row. */
+/**
+ * Encodes an item as an upgraded row. If `upgrade` fails, the item is stored as it is, and only
+ * reads of that row fail.
+ */
 function rowOf({ instance: { definition } }: Step, key: string, items: ArrayItems, id: number) {
   const { collection, version } = items.array;
   const codec = definition.derived?.rowCodecs?.get(collection);

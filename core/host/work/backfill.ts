@@ -88,7 +88,10 @@ export class Backfill {
   }
 }
 
-/** An entity that cannot be loaded or indexed takes no update, and is reported when it is used. */
+/**
+ * Whether an entity shows a default that it has not stored. False if it cannot be loaded or
+ * indexed: it then takes no update, and is reported when it is used.
+ */
 function lacksDefault(step: Step, key: string): boolean {
   const { definition, definition: { derived: { updates } = {} } } = step.instance;
   return unlessThrown(() => {

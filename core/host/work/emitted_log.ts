@@ -7,7 +7,7 @@ import { type Step, volatilePart } from "../step.ts";
 import { countBefore } from "../../data/binary_search.ts";
 
 export interface EmittedEntry {
-  /** Its place among all events of the agent, from 1. */
+  /** The event's sequence number among all events of the agent, from 1. */
   readonly number: number;
   /** The id of its work, and the run of its attempt. */
   readonly id: string;
@@ -24,16 +24,19 @@ interface EntityLog {
   emittedAt: number;
 }
 
-/** The characters that are kept of one entity and of all, and for how long after an entity's last attempt has fallen silent. */
+/**
+ * How many characters are kept for one entity and for all, and for how long after an entity's
+ * attempts have fallen silent.
+ */
 const kept = { length: 1 << 20, totalLength: 16 << 20, ms: 60_000 };
 
 export class EmittedLog {
   /** The number of the latest event. */
   last = 0;
-  /** The entity that has emitted last comes last. */
+  /** The log of each entity. The entity that has emitted most recently comes last. */
   readonly #logs = new Map<string, EntityLog>();
   #length = 0;
-  /** The latest event of any entity whose log is gone. */
+  /** The highest event number among the logs that were dropped whole. */
   #dropped = 0;
 
   add(key: string, attempt: Pick<EmittedEntry, "id" | "run">, event: AnyMessage, step: Step): void {
@@ -45,7 +48,7 @@ export class EmittedLog {
     log.entries.push({ number: ++this.last, ...attempt, event, length });
     log.emittedAt = step.now;
     this.#resize(log, length);
-    // Dropping half at once keeps the cost of each event level.
+    // Dropping half at once keeps the amortized cost of an event constant.
     if (log.length > kept.length) this.#drop(log, log.entries.length >> 1);
     for (const [each, oldest] of this.#logs) {
       const isOver = oldest.emittedAt + kept.ms < step.now &&

@@ -20,7 +20,7 @@ import { findWork } from "./work.ts";
 
 type LongAttempt = TimedAttempt & { readonly id: string };
 
-/** Two attempts test the same patience if the age of one is at most so many times the other's. */
+/** Two attempts count as similar in age if one is at most this many times as old as the other. */
 const similarAgeRatio = 2.5;
 
 /** The backoff of an attempt that makes room for a probe, so that waiting work gets the slot. */

@@ -53,7 +53,7 @@ export type PendingItem = {
 
 /** What an agent has pending, as its status shows it. */
 export type PendingStatus = {
-  /** Without the alarms that delete the ended runs of a workflow. */
+  /** How many alarms are set, without those that delete the ended runs of a workflow. */
   readonly alarms: number;
   readonly activities: number;
   readonly questions: number;

@@ -34,7 +34,7 @@ const stallMs = 250;
 /** Rates below this store the time of their latest start. */
 const storedBelow = 10;
 
-/** Infinity for an activity without a limit. */
+/** An activity's `perSecond`; Infinity if it has no limit. */
 export const perSecondOf = ({ instance }: Pick<Step, "instance">, name: string): number =>
   declarationOf(instance.definition, name)?.perSecond ?? Infinity;
 

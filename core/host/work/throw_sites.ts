@@ -9,11 +9,11 @@ import { type Step, volatilePart } from "../step.ts";
 /** How many activities, and how many different stacks, an agent or a shard remembers. */
 export const throwSiteLimits = { activities: 10_000, stacks: 100 };
 
-/** Both maps begin with the entry that was set longest ago. */
+/** The remembered throw sites of one agent or shard. Both maps begin with their oldest entry. */
 interface ThrowSites {
   /** The digests of an activity's error and stack, by its id. */
   readonly activities: Map<string, { readonly error: number; readonly stack: number }>;
-  /** By the digest of the stack, which all activities that meet one bug share. */
+  /** The throw sites by the digest of their stack, which all activities that meet one bug share. */
   readonly stacks: Map<number, ThrowSite>;
 }
 
