@@ -42,7 +42,8 @@ export class OvidError extends Error {
 }
 
 /**
- * Fails if a programmer's belief is wrong. Always on: a box with a broken belief must not go on.
+ * Throws if an invariant is broken. Assertions are always on, since a box must not go on after
+ * that.
  *
  * @throws {Error} if `condition` is false.
  */

@@ -40,7 +40,10 @@ export interface StoreReader {
   get(table: Table, key: string): string | undefined;
   /** The first keys that are not below `from`, ascending unless `range` says otherwise. */
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[];
-  /** As `keys`, with the values that the same read can give. Only a reader for which that saves time has it. */
+  /**
+   * Like `keys`, with each row's value if the same read returns it. Only a reader for which that
+   * saves time has this method.
+   */
   entries?(table: Table, from: string, limit: number, range: ScanBound): ScanEntry[];
   /**
    * The first rows that are not below `from`, ascending; none only at the end of the table. They are
@@ -64,7 +67,8 @@ export type StoredRow = readonly [key: string, value: string | null];
 export type ScanEntry = readonly [key: string, value?: string | undefined];
 
 /**
- * A batch ends at so many rows, and no later than the row at which its values have so many characters.
+ * The limits of a batch. It ends after `rows` rows, or at the row where its values reach `length`
+ * characters.
  *
  * @internal
  */
@@ -113,7 +117,7 @@ export interface Stores {
   create(agent: AgentId): Store;
   /** The store that a snapshot names. */
   open(name: string): Store;
-  /** The same, only to read. */
+  /** Like `open`, but read-only. */
   view(name: string): StoreView;
 }
 
@@ -178,7 +182,7 @@ export function textOfRowKey(key: string): string {
   return key.replace(/\\u(\w{4})/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
-/** What sorts after this key, and before all later ones. */
+/** The least key that sorts after this one. */
 export const keyAfter = (key: string): string => `${key}\x01`;
 
 /**

@@ -144,9 +144,9 @@ export interface IndexTotals {
  * @internal
  */
 export interface StoreIndex {
-  /** Differs after each transaction of the store. */
+  /** A token that changes with each transaction of the store. */
   readonly version: unknown;
-  /** False while it has only the entities that were changed or migrated since format 7. */
+  /** False while the index has only the entities that were changed or migrated since format 7. */
   readonly isComplete: boolean;
   /** The first names of the fields that entities have, or have had. */
   fields(limit: number): string[];

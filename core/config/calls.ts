@@ -72,7 +72,7 @@ function checkQuestion(type: string, expected: string, grid: Grid): ProblemDescr
   );
 }
 
-/** Undefined if the code of the agent is not known. */
+/** The definition of an entry's type; undefined if its code is not known. */
 function shapeOf({ type = "" }: DraftEntry, { options }: Grid): AgentShape | undefined {
   const shape = options.lookUp(type);
   // The stand-in for a plugin that was not loaded has no handlers.

@@ -14,7 +14,9 @@ const keylessMax = 20;
 /** A lazy union may contain itself. */
 const depthMax = 4;
 
-/** A schema that cannot be read is not named. */
+/**
+ * The messages of a type whose schemas lack a usable key. A schema that cannot be read is skipped.
+ */
 export function keylessIn(shape: AgentShape): readonly Keyless[] {
   const { keyedBy, on = {}, protocol = {}, asks = {}, derived: { keyless: known } = {} } = shape;
   if (known !== undefined) return known;

@@ -7,7 +7,7 @@ import { decodeUtf8 } from "../contract/text.ts";
 export class SavedTextError extends SyntaxError {
   constructor(
     readonly file: string,
-    /** The first is 1. */
+    /** The line number, from 1. */
     readonly line: number,
     /** What was found and what to do, without file and line. */
     readonly reason: string,
@@ -26,7 +26,8 @@ export interface SavedTextOptions {
 
 const advice = "save the file as UTF-8";
 
-// By their first bytes. The mark of UTF-32 begins like that of UTF-16.
+// File formats that are refused, by their first bytes. The byte order mark of UTF-32 begins like
+// that of UTF-16.
 const otherFormats: readonly (readonly [start: string, name: string])[] = [
   ["\xff\xfe\0\0", "UTF-32"],
   ["\0\0\xfe\xff", "UTF-32"],
@@ -82,7 +83,10 @@ function lineAt(text: string, offset: number): number {
 
 type ByteOrder = "utf-16le" | "utf-16be";
 
-/** Undefined unless the bytes are UTF-16. Without a mark, the zero halves of its ASCII characters reveal it. */
+/**
+ * The byte order of UTF-16 text; undefined for other bytes. Without a byte order mark, the zero
+ * halves of ASCII characters reveal it.
+ */
 function byteOrderOf(bytes: Uint8Array): ByteOrder | undefined {
   if (startsWith(bytes, "\xff\xfe")) return "utf-16le";
   if (startsWith(bytes, "\xfe\xff")) return "utf-16be";

@@ -34,7 +34,7 @@ export const holePattern = /\{([a-z][A-Za-z]*(?:\.[\w$.-]+)?)\}/g;
 
 const agent = z.string().max(idLengthMax).refine(isToken, "expected the id of an agent");
 const modulePath = z.string().min(1).max(gridLimits.nameLengthMax)
-  // Aborting: only so does a union of this and something else tell what else is wanted.
+  // This check aborts, since only then does a union with this schema report its other options.
   .regex(/\.[jt]s$/, { error: "expected the path of a .ts or .js file", abort: true });
 // The part of zod that the executable loads at its start has no `z.iso`.
 const isoDate = z.union([z.string().date(), z.string().datetime({ offset: true })]);

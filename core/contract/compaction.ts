@@ -41,7 +41,10 @@ export interface CompactionPass {
   readonly phase: typeof compactionPhases[number];
   /** The operator's time of day. No answer expires by the clock of a box alone. */
   readonly at: number;
-  /** By replica. The phase `mark` fills it, and later phases get that of all boxes. */
+  /**
+   * The log position of each replica. The phase `mark` fills it, and later phases get the positions
+   * from all boxes.
+   */
   readonly positions: Map<string, number>;
   /** Asks for another pass. The box gives up if neither the text nor `progress` changes for long. */
   waits(text: string, progress?: string | number): void;

@@ -15,7 +15,10 @@
 import { stringEnd } from "../data/json.ts";
 import { sortKeyOf, valueOfSortKey } from "../data/sort_key.ts";
 
-/** It is ASCII, since any other character would double the size of each string. */
+/**
+ * The prefix of all owned keys. It is ASCII, since any other character would double the size of
+ * each string.
+ */
 export const ownedPrefix = "\x7fr\x7f";
 
 export const purgePrefix = `${ownedPrefix}!`;
@@ -84,7 +87,7 @@ export function parseOwnedRecord(record: string): OwnedChange {
   return [JSON.parse(record.slice(1, end)), text === "null" ? null : text];
 }
 
-/** The length of such a record as an array. That of an entity is shorter. */
+/** How many elements the record of an owned key has. The record of an entity has fewer. */
 export const ownedRecordLength = 3;
 
 /** Applies a parsed record to a whole state. */

@@ -192,10 +192,13 @@ export interface RowCollection<Row, Given = Row> {
 }
 
 export const rowLimits = {
-  /** The rows that one step may read or write. A range that it deletes counts as none. */
+  /** The most rows that one step may read or write. A deleted range does not count. */
   step: 1000,
-  /** The characters of an id, and of the key of an entity that has rows. */
+  /** The most characters in an id, and in the key of an entity that has rows. */
   idLength: 1000,
-  /** The deleted ranges of one entity that may wait for their purge. Only a `put` into one is refused beyond it. */
+  /**
+   * The most deleted ranges of one entity that may wait for their purge. Beyond that, only a `put`
+   * into such a range is refused.
+   */
   deadRanges: 1000,
 } as const;

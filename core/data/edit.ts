@@ -15,7 +15,7 @@ export interface ArrayEdit {
   readonly pieces: readonly (KeptRun | { readonly add: readonly unknown[] })[];
 }
 
-/** Keys keep their places, and new ones follow them. */
+/** An edit of an object. Existing keys keep their order, and new ones follow them. */
 export interface ObjectEdit {
   readonly set: Fields;
   readonly edit: Readonly<Record<string, ValueEdit>>;

@@ -1,7 +1,7 @@
 // Adds numbers without rounding, so that a sum does not depend on the order of its parts, nor on how
 // they are split among stores, shards and steps. `Math.sumPrecise` would round each such part.
 
-/** A multiple of 2^-1074, as every finite number is. */
+/** A sum without rounding, in units of 2^-1074. Every finite number is a multiple of that. */
 export type ExactSum = bigint;
 
 /** Stands for an infinity of either sign. No finite numbers can cancel it. */
@@ -32,7 +32,10 @@ function rounded(sum: ExactSum): number | null {
   return sum < 0n ? -view.getFloat64(0) : view.getFloat64(0);
 }
 
-/** Two floating-point numbers hold most sums exactly, and take far less time than a bigint. */
+/**
+ * Adds numbers exactly. Two floating-point numbers hold most sums, and are far faster than a
+ * bigint.
+ */
 export function exactSumOf(numbers: readonly number[]): ExactSum {
   let high = 0;
   let low = 0;

@@ -1,4 +1,4 @@
-// Finds what a store would give back as something else: a subclass, a class instance or a getter.
+// Finds values that would not survive a restart: subclasses, class instances and getters.
 
 import { dataDepthMax, type Fields, isFields, isPlainObject, kindName } from "./data.ts";
 import { isObject } from "./record.ts";
@@ -71,7 +71,10 @@ function isSkipped(value: unknown, large: WeakSet<object>): boolean {
   return isLarge;
 }
 
-/** Such a Map has nothing to find. This check takes a fraction of the time that listing its items does. */
+/**
+ * Whether a value is a small Map of primitives, which needs no search. This is much faster than
+ * listing its items.
+ */
 function isSmallMapOfScalars(object: object): boolean {
   if (!(object instanceof Map) || 2 * object.size > searchedPartsMax) return false;
   let isPlain = isStoredClass(object);

@@ -1,7 +1,10 @@
-// Refuses to encode a subclass or a getter in a durable state, which a load would give back as something else. No step can
-// afford to search a large state for those. The records are kept instead, and their replay makes the same value.
+// Refuses to encode a subclass or a getter in a durable state, since it would not survive a
+// restart. No step can afford to search a large state for those. The records are kept instead, and
+// their replay makes the same value.
 
-/** @throws {TypeError} if a load would give this object back as something else, whatever its parts are. */
+/**
+ * @throws {TypeError} if this object itself would not survive a restart, whatever its parts are.
+ */
 export function requireStoredAsIs(object: object): void {
   const base = baseClassOf(object);
   // Names are compared, since the base class may be that of another realm.

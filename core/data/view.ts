@@ -83,7 +83,10 @@ function keep(object: object, view: object): object {
   return view;
 }
 
-/** They are not enumerable, so no copy or comparison sees them. */
+/**
+ * Setters for a Date that refuse the reader of a view. They are not enumerable, so no copy or
+ * comparison sees them.
+ */
 const dateSetters: PropertyDescriptorMap = Object.fromEntries(
   Object.getOwnPropertyNames(Object.getPrototypeOf(dateAt(0)))
     .filter((name) => name.startsWith("set")).map((name) => [name, {

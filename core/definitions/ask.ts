@@ -56,11 +56,11 @@ export const questionsMax = 10_000;
 /** A question that awaits answers. */
 interface Question {
   readonly id: number;
-  /** As it is sent. */
+  /** The question as it is sent. */
   readonly message: AnyMessage;
   /** Its receiver, if that is in `calls`. */
   readonly callee?: string;
-  /** Without those that have failed, if the agent gives up on them. */
+  /** The receivers, without those that have failed if the agent gives up on them. */
   to: readonly AgentId[];
   /** Whom the agent was serving when it asked, and the number of their question, if it was one. */
   readonly from: AgentId;

@@ -18,7 +18,10 @@ export interface HandlerCode {
   readonly storedNames: WeakMap<object, Set<string>>;
 }
 
-/** It is a plain object, since each call of a handler makes one, and hardly any needs it. */
+/**
+ * The unknown fields that one call of a handler has received. This is a plain object, since each
+ * call makes one, and hardly any needs it.
+ */
 export interface HandlerFields extends Provenance {
   readonly code: HandlerCode;
   /** As in the definition: `on.add`. */
@@ -40,7 +43,10 @@ export function beforeUpdate(fields: HandlerFields, durable: Fields, update: unk
   }
 }
 
-/** `apply` changes the state in place, so it is searched first, once for each load. Without `keyedBy` that could take too long. */
+/**
+ * Collects a state's unknown fields before `apply` changes it in place, once for each load. A large
+ * state without `keyedBy` is skipped, since that could take too long.
+ */
 export function beforeAppend({ code }: HandlerFields, durable: unknown): void {
   const { definition, storedNames } = code;
   if (!isObject(durable) || storedNames.has(durable)) return;

@@ -9,8 +9,9 @@ type SafeDefaults = Pick<
 >;
 
 /**
- * An explicit option wins. Any other agent gets no value for what only a service has, so that a
- * service which spreads its definition still gets the defaults of a service.
+ * The defaults that follow from a definition. An explicit option wins. An agent that is no service
+ * gets no value for a service's options, so that a service which spreads its definition still gets
+ * its own defaults.
  */
 export function safeDefaultsOf(definition: AgentDefinition): SafeDefaults {
   const { requests, queries, strict, unknownFields = "drop" } = definition;

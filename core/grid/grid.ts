@@ -34,7 +34,10 @@ export interface AgentSettings {
   readonly activitiesInBox?: boolean;
   /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default: a share of 80, at least 32. */
   readonly cacheMb?: number;
-  /** How long one of its handlers may run before it is interrupted; default 10,000. */
+  /**
+   * How long one of its handlers may run before it is interrupted; default 25,000, or 10,000 with
+   * `boxes`.
+   */
   readonly handlerMs?: number;
   /**
    * Only in a grid that formats 5 to 7 have stored. It has no effect, but the fingerprint covers it.
@@ -117,8 +120,9 @@ export interface Grid {
 }
 
 /**
- * What a box has by the names of agents, by their names in this grid: the old data of an agent that now lives on several
- * boxes are those of a part of it, and so are the data that arrive on `box` for an agent that moves there.
+ * Renames the keys of a box's data from the agents' names on disk to their names in this grid. The
+ * old data of an agent that now has `boxes` belong to its "former" part, and data that are arriving
+ * on `box` to its importer.
  */
 export function byPresentNames<T>(
   entries: Iterable<readonly [AgentId, T]>,

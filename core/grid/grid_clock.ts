@@ -26,13 +26,16 @@ export interface ClockOffset {
 /** What one box knows of the clocks of the others. */
 export class GridClock {
   #peers: readonly BoxId[] = [];
-  /** Also of the peers that are down: a box with a wrong clock is needed most when another one is missing. */
+  /**
+   * The origin of each peer's clock, also of peers that are down: a box with a wrong clock is
+   * needed most when another one is missing.
+   */
   readonly #origins = new Map<BoxId, number>();
   readonly #linked = new Set<BoxId>();
   /** The origin on which enough peers agree to be a majority without this box; null until it is computed again. */
   #agreed: number | undefined | null;
 
-  /** These are the other boxes of the grid from now on. */
+  /** Sets the other boxes of the grid. */
   follow(peers: readonly BoxId[]): void {
     this.#peers = peers;
     this.#agreed = null;
@@ -58,7 +61,7 @@ export class GridClock {
     return Math.round(this.#agreed + now);
   }
 
-  /** Undefined if the clock of this machine agrees with most of those that it knows. */
+  /** How far this machine's clock is off; undefined if it agrees with most of the known clocks. */
   offsetAt(wallNow: number, now: number): ClockOffset | undefined {
     const aheadMs = wallNow - this.timeAt(wallNow, now);
     if (aheadMs !== 0) return { aheadMs };
@@ -76,7 +79,10 @@ export class GridClock {
     });
   }
 
-  /** Returns a linked peer's origin, since the others are stale if this machine was suspended. */
+  /**
+   * The origin on which a majority agrees, if any. It is that of a linked peer, since the others
+   * are stale if this machine was suspended.
+   */
   #findAgreed(): number | undefined {
     const known = this.#known();
     const needed = majorityOf(this.#peers.length + 1);

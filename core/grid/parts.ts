@@ -140,7 +140,7 @@ export function replicaName({ group, consensus, index, founders }: ReplicaPart):
   return `${group}/${consensus === "vr" ? "r" : "p"}${index + 1}of${founders}` as AgentId;
 }
 
-/** The reverse; undefined for the name of any other agent. */
+/** The reverse of {@linkcode replicaName}; undefined for the name of any other agent. */
 export function replicaPartOf(id: string): ReplicaPart | undefined {
   const [, group, letter, number, founders] = replicaPattern.exec(id) ?? [];
   if (group === undefined) return undefined;

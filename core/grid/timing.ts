@@ -27,7 +27,10 @@ export const replicaTimes = {
   leaseMs: 100,
 } as const;
 
-/** How long a box may be silent on an open link, unless its group has a timeout of its own. */
+/**
+ * Wait at least this long before suspecting a box whose link is open, unless its group sets a
+ * timeout.
+ */
 export const openLinkMs = 1000;
 
 /** The factor between a known pause of a box and the time for which it may then be silent. */

@@ -16,9 +16,10 @@ export function parseKeeping(schema: Schema<unknown>, value: unknown): Validatio
 }
 
 /**
- * Below an opaque schema, each field that the output lacks counts as unnamed.
+ * Restores to a schema's output the input's fields that the schema does not name. Below an opaque
+ * schema, each field that the output lacks counts as unnamed.
  *
- * @param mayDiffer Whether a function may have put other parts in place of those of the input, as by sorting them.
+ * @param mayDiffer Whether a function may have replaced the input's parts, as by sorting them.
  */
 function restored(schema: unknown, input: unknown, output: unknown, mayDiffer: boolean): unknown {
   if (input === output || typeof input !== "object" || input === null) return output;

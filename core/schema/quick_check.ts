@@ -70,7 +70,7 @@ export const isBounded = (check: QuickCheck): boolean => Reflect.get(check, "isB
 /** A quick check that also refuses unknown fields, except those that are `spared` at the top of a message. */
 export type ExactCheck = (value: unknown, spared?: readonly string[]) => boolean;
 
-/** Undefined unless the schema is a plain one of zod's. */
+/** The {@linkcode ExactCheck} of a schema; undefined unless it is a plain zod schema. */
 export function exactCheck(schema: Schema<unknown>): ExactCheck | undefined {
   const pass = passOf(schema, "exact");
   if (pass === null) return undefined;

@@ -116,7 +116,10 @@ function formOf({ _zod: internals }: Zod): SchemaNode {
   }
 }
 
-/** Only a schema that zod lets be missing has a default: `z.coerce.string()` would make "undefined" of it. */
+/**
+ * Reads a member of an object or a tuple. Only a schema that zod lets be missing has a default:
+ * `z.coerce.string()` would turn a missing value into "undefined".
+ */
 function memberOf(schema: Zod): SchemaMember {
   const { optin, def } = schema._zod;
   const mayBeMissing = optin !== undefined || ["catch", "any", "unknown"].includes(def.type);

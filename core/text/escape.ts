@@ -22,7 +22,7 @@ export function printable(text: string): string {
   return text.replace(unprintable, escapeOf);
 }
 
-/** The same for a text of several lines: it keeps its line feeds and tabs. */
+/** Like {@linkcode printable}, but keeps line feeds and tabs. */
 export function printableLines(text: string): string {
   // This test takes a fraction of the time of the search below.
   if (!/[^\t\n -~]/.test(text)) return text;
@@ -32,7 +32,10 @@ export function printableLines(text: string): string {
   );
 }
 
-/** The same for one entry of a log or report: its further lines begin with `indent`, so none passes for an entry. */
+/**
+ * Like {@linkcode printableLines}, for one entry of a log or a report. Further lines begin with
+ * `indent`, so none passes for an entry.
+ */
 export function printableEntry(text: string, indent: string = "    "): string {
   return printableLines(text).replaceAll("\n", `\n${indent}`);
 }

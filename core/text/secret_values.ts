@@ -11,7 +11,7 @@ const secretName =
 const settingName =
   /(^|_)(PORT|HOST|HOSTNAME|DOMAIN|ENV|MODE|LEVEL|REGION|MODEL|VERSION|FILE|DIR|SOCK|HEADER|PREFIX|TTL|TIMEOUT|MS|TZ)$/i;
 
-/** These are no secrets under any name. */
+/** Matches the values that never count as secrets, whatever their variable's name. */
 const plainValue = /^(.{0,3}|\d{1,5}|true|false|null|none|test|production|development|staging)$/is;
 
 /** A short value, a word, a host or a path. These are secrets only if their name says so. */

@@ -55,7 +55,7 @@ export function count(amount: number, thing: string): string {
   return `${String(amount).replace(/\B(?=(\d{3})+$)/g, ",")} ${thing}${amount === 1 ? "" : "s"}`;
 }
 
-/** The same without commas, for output that programs read too. */
+/** Like {@linkcode count}, but without thousands separators, for output that programs read too. */
 export function plural(amount: number, one: string, many: string = `${one}s`): string {
   return `${amount} ${amount === 1 ? one : many}`;
 }

@@ -16,7 +16,10 @@ export interface SearchWord {
   readonly match: "whole" | "prefix" | "part";
 }
 
-/** A text must have the word, or all terms of one alternative. No text has a term without any. */
+/**
+ * One term of a search: a word, or alternatives of which a text must match one whole. An empty
+ * `anyOf` matches no text.
+ */
 export type SearchTerm = SearchWord | { readonly anyOf: readonly (readonly SearchTerm[])[] };
 
 /** Circled letters and the radicals of Han are symbols, but spell words. */

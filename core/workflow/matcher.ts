@@ -125,7 +125,7 @@ export class Matcher {
     return this.requests.values().every(({ earlier, isRedone }) => !earlier || isRedone);
   }
 
-  /** The id of a step that has begun; -1 for -1. */
+  /** The id of a step that has begun, given its number. -1, which means no step, stays -1. */
   idOf(step: number): number {
     return this.#ids[step] ?? -1;
   }

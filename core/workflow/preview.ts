@@ -139,7 +139,10 @@ const madeUpFailure = ({ name }: StepCommand): Outcome => (
   { ok: false, error: new StepFailedError(name, "") }
 );
 
-/** A redone step gets its old result, with which the code has come to the later steps before. */
+/**
+ * The outcome that a preview assumes for a step. A redone step gets its old result, which has led
+ * the code to the later steps before.
+ */
 function madeUpEnd(
   workflow: Workflow,
   command: StepCommand,

@@ -15,7 +15,7 @@ export interface UndoneSteps {
   readonly earlier: readonly number[];
 }
 
-/** Waits, lists and counts change nothing outside the run. */
+/** Whether a step has an effect outside the run. Waits, lists and counts have none. */
 const acts = ({ kind }: Pick<SetAsideStep, "kind">): boolean =>
   kind === "run" || kind === "ask" || kind === "child";
 

@@ -80,13 +80,14 @@ function phasesOf(shift: Shift, isFirst: boolean, last: readonly GroupNode[]): M
   const { group, from, to } = shift;
   const fronts = serversOf(shift);
   const servers = fronts.map(({ id }) => id);
-  // The first is the next master, and should not have to hand over again.
+  // Servers that stay come first, since the first is the next master, and should not have to hand
+  // over again.
   const stays = (node: GroupNode) => Number(last.some(({ front }) => front.id === node.front.id));
   const electorateOf = (nodes: readonly GroupNode[]) =>
     nodes.toSorted((a, b) => stays(b) - stays(a)).map(({ front }) => front.id);
   const old = electorateOf(from);
   const next = electorateOf(to);
-  // A tenth more, for the errors of clocks.
+  // Add a tenth, to allow for clock drift.
   const leaseMs = Math.ceil(1.1 * Number(fronts[0]?.attrs["maxLeaseMs"]));
   const phaseOf = (
     task: string,

@@ -79,7 +79,7 @@ export function handoverOf(relocation: Relocation): Migration | ChangeRefusal {
   const [single] = before.agents;
   const isPlain = (before.entry.boxes ?? after.entry.boxes) === undefined;
   if (single !== undefined && isPlain && definition !== undefined && !mayStore(definition)) {
-    // Nothing must be fetched, so its old box may be gone for good.
+    // The agent stores nothing that must be fetched, so its old box may be gone for good.
     const proxy = { type: partType(single.type, "proxy"), attrs: { actors: [[]] } };
     const phase = { words: `stop ${name}`, agents: [], proxy, tasks: [entering(single.box)] };
     return { words: [`move ${name} ${way}`], phases: [{ ...phase, pauses: true }] };
@@ -211,7 +211,10 @@ function partOf(
   return { id: nameOf(id), type: partType(type, role), box, attrs: {}, routes: new Map() };
 }
 
-/** For a single box as the target it has no executors, and holds the mail until the agent is there. */
+/**
+ * The proxy for the `close` phase. If the target is a single box, the proxy has no executors, and
+ * holds the mail until the agent has arrived.
+ */
 function proxyWhileClosing(before: Placed, after: Placed): EntryPlacement["proxy"] {
   const type = partType(after.entry.type ?? "", "proxy");
   const leaving = placesIn(before.agents).flat();

@@ -107,7 +107,7 @@ function describeMoves({ id, boxes = [], shard }: DraftEntry, moves: readonly Mo
   return `run each shard of ${id} on ${copies} of ${all}: copy ${copied} of its ${replicas}`;
 }
 
-/** By group. */
+/** The nodes of an entry, by group. */
 function nodesOf({ agents }: Placed): Map<string, GroupNode[]> {
   const nodes = agents.filter(({ type }) => roleOf(type) === "executor")
     .map((front) => nodeOf(agents, front, "client"));

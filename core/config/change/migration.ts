@@ -7,7 +7,7 @@ import type { DraftEntry } from "../draft.ts";
 
 /** The agents that stand for one entry of a grid file, at one time. */
 export interface EntryPlacement {
-  /** Without proxies. */
+  /** The entry's agents, without its proxies. */
   readonly agents: readonly AgentEntry[];
   /** The proxy that every box has for it, except one on which an agent has its name. */
   readonly proxy?: Pick<AgentEntry, "type" | "attrs"> | undefined;

@@ -54,7 +54,10 @@ export function unplacedFingerprintOf(written: WrittenGrid): string | undefined 
   return bare === written ? undefined : fingerprintOf(bare.grid);
 }
 
-/** Undefined if the entry is right as it is. The agent of a composite has no place in the text for a placement. */
+/**
+ * The entry with the placement that it takes over from `was`; undefined if it needs no change. A
+ * composite's agent has no place in the text for a placement.
+ */
 function entryAfter(was: DraftEntry | undefined, now: DraftEntry): DraftEntry | undefined {
   const { id: name, boxes, shard, owner } = now;
   if (boxes === undefined || shard?.copies === undefined) return undefined;

@@ -27,9 +27,9 @@ export interface ChangeStage {
 
 export interface ChangePlan extends Pick<GridDifference, "words" | "losses"> {
   readonly from: Grid;
-  /** If there are any, there are no stages. */
+  /** Why the change cannot be applied. If there is any refusal, there are no stages. */
   readonly refusals: readonly ChangeRefusal[];
-  /** The last one has the new grid. */
+  /** The stages in order. The last one has the new grid. */
   readonly stages: readonly ChangeStage[];
 }
 
@@ -109,7 +109,10 @@ function agentsOf(
   return new Map([...agents, ...proxies].map((entry) => [entry.id, entry]));
 }
 
-/** A box that skips a stage would keep data that the others have discarded. */
+/**
+ * Asserts that no agent leaves a box and later returns to it. A box that skipped the stages between
+ * would keep data that the others have discarded.
+ */
 function assertNoneReturns(grids: readonly Grid[]): void {
   const lastSeen = new Map<string, number>();
   for (const [index, { agents }] of grids.entries()) {

@@ -33,7 +33,10 @@ export interface ZodDefinition {
 /** Thrown for a part of a schema that has no code of its own, and is left to zod. */
 export class Unsupported extends Error {}
 
-/** Undefined for a schema of another library, or of a version of zod that may mean something else by the same structure. */
+/**
+ * The internals of a zod schema. Undefined for another library, and for an untested version of zod,
+ * whose structure may mean something else.
+ */
 export function testedZodOf(schema: unknown): ZodSchema | undefined {
   const zod = fieldsOf(schema)._zod as ZodSchema | undefined;
   return zod?.version?.major === 4 && zod.version.minor === 6 ? zod : undefined;

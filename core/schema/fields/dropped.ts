@@ -166,13 +166,16 @@ class Search {
     return results.flat().filter((each) => isReset(each) || isDroppedByAll(each));
   }
 
-  /** For a function that runs before a schema, as in `z.preprocess`. */
+  /** Searches a value after the function that runs before its schema, as in `z.preprocess`. */
   #prepared(prepare: Parser, schema: unknown, value: object): Found {
     const next = prepare(copyOf(value));
     return next.ok && isObject(next.value) ? this.within(schema, next.value) : none;
   }
 
-  /** A field that the user's function makes is not lost: a handler gives it since the type of the output has it. */
+  /**
+   * Searches a value that a user's function reshapes. A field that the function makes is not lost:
+   * a handler gives it since the output's type has it.
+   */
   #reshaped(schema: unknown, input: unknown, value: object): Found {
     const found = this.within(input, value);
     const output = found.length === 0
@@ -214,7 +217,7 @@ function optionsOf(union: UnionNode, value: object): readonly unknown[] {
   return fitting.length > 0 ? fitting : options;
 }
 
-/** For a schema that shows no structure. */
+/** Finds the dropped parts by comparing the output, for a schema that shows no structure. */
 const byOutput = (schema: unknown, value: object): Found =>
   schema === anything ? none : missingIn(dropUnknown(schema, value), value);
 

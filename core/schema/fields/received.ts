@@ -110,7 +110,10 @@ export function storableRecord(
   return { value: without(record, refused), problem: own && describeDropped(own, "record") };
 }
 
-/** Undefined if no unknown field stays. */
+/**
+ * The form in which to store a value with the unknown fields `found`; undefined if none of them
+ * stays.
+ */
 function storable<T>(
   found: readonly DroppedField[],
   value: T,

@@ -76,7 +76,10 @@ export interface WrappingSchema extends Schema<unknown> {
   readonly "~drop"?: ((value: unknown) => unknown) | undefined;
 }
 
-/** A schema that shows no structure has a function instead. */
+/**
+ * The node that describes a schema's input. A schema that shows no structure has a `drop` function
+ * instead.
+ */
 type InputNode =
   | Exclude<SchemaNode, { kind: "opaque" }>
   | { readonly kind: "own" | "opaque"; readonly drop: (value: Fields) => unknown };
@@ -109,7 +112,7 @@ function unwrap(schema: WrappingSchema): InputNode {
   return inner.kind === "literal" ? node : inner;
 }
 
-/** Only the output of such a schema shows which fields it names. */
+/** The node of a schema that shows no structure. Only its output shows which fields it names. */
 function opaqueNodeOf(schema: Schema<unknown>): InputNode {
   const dropper = dropping(schema);
   return { kind: "opaque", drop: (value) => dropByOutput(dropper, value) };
@@ -194,7 +197,10 @@ function mapElements(
   return copy ?? elements;
 }
 
-/** A box does not validate questions and plain messages. One that fits no option still loses the fields that none of them names. */
+/**
+ * The options of a union that may describe a value. A box does not validate questions and plain
+ * messages, so one that fits no option still loses the fields that none of them names.
+ */
 export function optionsFor(union: UnionNode, value: Fields): readonly unknown[] {
   const options = union.options.filter((option) => mayDescribe(option, value));
   if (options.length <= 1) return options;

@@ -3,7 +3,7 @@
 import { encodeData } from "../../data/data.ts";
 import type { FieldType, ValueType } from "./value_type.ts";
 
-/** Getters may make new schemas without end. */
+/** The most types that are searched, since getters may make new schemas without end. */
 const typesMax = 2000;
 
 /** For each field of a state: its own default and those within it, each as a text with its place. */

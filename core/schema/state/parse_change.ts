@@ -51,14 +51,20 @@ export function parseChange(
   return completed(type, orElse(verdict, whole));
 }
 
-/** Arktype writes into its own copy of a value, in which the frozen parts of a large field are still read-only. */
+/**
+ * Parses a whole value, and retries on a copy if the schema throws. Arktype writes into its own
+ * copy, in which the frozen parts of a large field are still read-only.
+ */
 function parseWhole(type: ValueType, value: unknown): Verdict {
   const verdict = type.parse(value);
   const hasThrown = !verdict.ok && verdict.issues[0]?.message.startsWith(thrownPrefix);
   return hasThrown ? unlessThrown(() => type.parse(copyData(value))) ?? verdict : verdict;
 }
 
-/** The schema may accept what one of its parts refuses, as with `catch`. */
+/**
+ * Prefers the verdict on the whole value if only that accepts it. A schema may accept what one of
+ * its parts refuses, as with `catch`.
+ */
 const orElse = (byParts: Verdict, whole: Verdict): Verdict =>
   !byParts.ok && whole.ok ? whole : byParts;
 

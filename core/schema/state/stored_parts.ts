@@ -121,7 +121,10 @@ function entriesOf(value: unknown): Entry[] {
   return isFields(value) ? Object.entries(value) : [];
 }
 
-/** Undefined for what is not plain data, of which a schema may still make some. */
+/**
+ * A value's encoding; undefined unless it is plain data. A schema may still convert such a value to
+ * plain data.
+ */
 function textOf(value: unknown): string | undefined {
   return unlessThrown(() => encodeData(value));
 }

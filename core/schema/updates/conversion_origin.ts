@@ -17,7 +17,7 @@ import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf } from "../../error.ts";
 
 export interface ConversionOrigin {
-  /** Empty if the code has no `upgrade`. */
+  /** The state before `upgrade`; empty if the code has no `upgrade`. */
   readonly state: Fields;
   /** Set once an older update has changed `state`. More may follow, so a row must keep it. */
   readonly isChanged?: true;

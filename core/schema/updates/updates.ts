@@ -52,7 +52,10 @@ const updateField = "ovid.update";
 /** The field in which a stored state keeps what it was before `upgrade`: see conversion_origin.ts. */
 export const originField = "ovid.origin";
 
-/** In an array, so that older code refuses it even if all fields of its records are optional. */
+/**
+ * The record of a `ctx.update`. It is an array, so that older code refuses it even if all fields of
+ * its own records are optional.
+ */
 type UpdateRecord = readonly [{ readonly [updateField]: unknown; readonly version?: number }];
 
 /** An update repeats no longer field than this that `upgrade` has changed beside `apply`, where fields can outgrow a record. */
