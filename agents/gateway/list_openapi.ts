@@ -6,7 +6,7 @@ import { pageLimits } from "../../core/messages/inspection.ts";
 import { queryLimits } from "../../core/messages/list_query.ts";
 import { isQueryOption, type ListOperation, listOperations, rowOperations } from "./lists.ts";
 import { listOptionsOf, ownRowFields } from "../../core/contract/rows.ts";
-import { type Operator, rangeOperators } from "../../core/messages/list_operators.ts";
+import { type ListOperator, rangeOperators } from "../../core/messages/list_operators.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -206,7 +206,7 @@ function whereSchemaOf(known: readonly string[], sortable: readonly string[]): F
     not: { anyOf: [scalar, { ...objectOf({ in: any }), ...closed }] },
     all: { ...arrayOf(scalar), maxItems: queryLimits.all },
   };
-  const operands: Record<Operator, Fields> = {
+  const operands: Record<ListOperator, Fields> = {
     ...ofValues,
     gt: bound,
     gte: bound,

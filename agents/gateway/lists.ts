@@ -33,7 +33,7 @@ import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
 import { validateOptions } from "../../core/text/option_table.ts";
 import { clientNameOfRows } from "../../core/contract/rows.ts";
 import { withKeyCondition } from "../../core/messages/list_query.ts";
-import { allOperators, type Operator } from "../../core/messages/list_operators.ts";
+import { allOperators, type ListOperator } from "../../core/messages/list_operators.ts";
 
 /** The part of the path after the agent. */
 export const listName = "entities";
@@ -200,7 +200,7 @@ const isOperation = (name: string): name is ListOperation => Object.hasOwn(listO
  */
 interface QuerySyntax {
   isOption(name: string): boolean;
-  readonly operators: readonly Operator[];
+  readonly operators: readonly ListOperator[];
 }
 
 function questionOfQuery(
@@ -258,7 +258,7 @@ function parseQuery(query: string, syntax: QuerySyntax, definition: AgentDefinit
  * The operators that win over a field whose name ends in them. Any other operator yields to such a
  * field, so that adding one changes the meaning of no URL.
  */
-const reservedSuffixes: ReadonlySet<Operator> = new Set([
+const reservedSuffixes: ReadonlySet<ListOperator> = new Set([
   "in",
   "gt",
   "gte",
@@ -270,7 +270,7 @@ const reservedSuffixes: ReadonlySet<Operator> = new Set([
 /** Whether a parameter's name ends in an operator. A field such as `notify.all` stays a field. */
 function hasOperator(
   path: string,
-  operator: Operator,
+  operator: ListOperator,
   definition: AgentDefinition,
 ): boolean {
   if (!path.endsWith(`.${operator}`)) return false;

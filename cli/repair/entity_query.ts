@@ -13,9 +13,9 @@ import {
 } from "../../core/messages/list_text.ts";
 import { type ParsedArguments, UsageError } from "../shell/command.ts";
 import { readPaging } from "./inspector.ts";
-import { allOperators, type Operator } from "../../core/messages/list_operators.ts";
+import { allOperators, type ListOperator } from "../../core/messages/list_operators.ts";
 
-const signs: Record<Operator, string> = {
+const signs: Record<ListOperator, string> = {
   in: "=",
   not: "!=",
   all: "&=",

@@ -22,7 +22,7 @@ export type Operators = RangeBounds<string | number> & {
   readonly startsWith?: string;
 };
 
-export type Operator = keyof Operators;
+export type ListOperator = keyof Operators;
 
 type OperatorDefinition =
   /** Takes several values. `testsWholeArray` is false if one matching element of an array is enough. */
@@ -42,11 +42,11 @@ export const operatorTable = {
   lt: { kind: "bound", side: "upper", isInclusive: false },
   lte: { kind: "bound", side: "upper", isInclusive: true },
   startsWith: { kind: "prefix" },
-} as const satisfies Record<Operator, OperatorDefinition>;
+} as const satisfies Record<ListOperator, OperatorDefinition>;
 
 export type OperatorOfKind<Kind extends OperatorDefinition["kind"]> = {
-  [Name in Operator]: (typeof operatorTable)[Name]["kind"] extends Kind ? Name : never;
-}[Operator];
+  [Name in ListOperator]: (typeof operatorTable)[Name]["kind"] extends Kind ? Name : never;
+}[ListOperator];
 
 /** An operator that needs a sortable field. */
 export type RangeOperator = OperatorOfKind<"bound" | "prefix">;
@@ -54,15 +54,16 @@ export type RangeOperator = OperatorOfKind<"bound" | "prefix">;
 /** The range operators of a condition, once all others have been taken out. */
 export type RangeOperands =
   & Pick<Operators, RangeOperator>
-  & { readonly [_ in Exclude<Operator, RangeOperator>]?: never };
+  & { readonly [_ in Exclude<ListOperator, RangeOperator>]?: never };
 
-export const isOperator = (name: string): name is Operator => Object.hasOwn(operatorTable, name);
+export const isOperator = (name: string): name is ListOperator =>
+  Object.hasOwn(operatorTable, name);
 
 /** Whether a field may have an operator several times, each time with another value. */
-export const isValueOperator = (operator: Operator): operator is OperatorOfKind<"values"> =>
+export const isValueOperator = (operator: ListOperator): operator is OperatorOfKind<"values"> =>
   operatorTable[operator].kind === "values";
 
-export const allOperators: readonly Operator[] = Object.keys(operatorTable).filter(isOperator);
+export const allOperators: readonly ListOperator[] = Object.keys(operatorTable).filter(isOperator);
 
 export const rangeOperators: readonly RangeOperator[] = allOperators.filter((operator) =>
   !isValueOperator(operator)

@@ -9,7 +9,7 @@ import { mapValues } from "../data/record.ts";
 import {
   allOperators,
   isOperator,
-  type Operator,
+  type ListOperator,
   type Operators,
   operatorTable,
   type RangeOperator,
@@ -177,7 +177,7 @@ function validateOperators(
 
 function validateOperand(
   path: string,
-  operator: Exclude<Operator, "not">,
+  operator: Exclude<ListOperator, "not">,
   operand: unknown,
 ): string | undefined {
   if (operator === "in" || operator === "all") {

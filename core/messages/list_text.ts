@@ -6,13 +6,13 @@ import { messageOf } from "../error.ts";
 import type { Ordering } from "./list_query.ts";
 import {
   isValueOperator,
-  type Operator,
+  type ListOperator,
   type OperatorOfKind,
   type Operators,
 } from "./list_operators.ts";
 
 /** The field must have one of the values of its `in`, none of its `not`, and each of its `all`. */
-export type TextCondition = readonly [field: string, operator: Operator, value: string];
+export type TextCondition = readonly [field: string, operator: ListOperator, value: string];
 
 /** @throws {SyntaxError} if a field has the same bound twice. */
 export function whereOf(conditions: readonly TextCondition[]): Record<string, string | Operators> {
@@ -31,7 +31,7 @@ function operatorsOf(conditions: readonly TextCondition[]): string | Operators {
     }
     if (!isValueOperator(operator)) bounds.set(operator, value);
   }
-  const valuesOf = (wanted: Operator) => [
+  const valuesOf = (wanted: ListOperator) => [
     ...new Set(conditions.flatMap(([, operator, value]) => operator === wanted ? [value] : [])),
   ];
   const values: Record<OperatorOfKind<"values">, string[]> = {

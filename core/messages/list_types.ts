@@ -6,7 +6,7 @@ import type { IndexField } from "../contract/index_types.ts";
 import type { EntityList, FailedEntity, Paging } from "./inspection.ts";
 import type { AgentAnswer, Declared, ProtocolOf } from "./client_types.ts";
 import type { ListedRow, RowId, RowOf, RowsOf } from "../contract/rows.ts";
-import type { Operator, RangeBounds } from "./list_operators.ts";
+import type { ListOperator, RangeBounds } from "./list_operators.ts";
 
 /**
  * A type that a definition carries. An untyped protocol has every key, and carries nothing.
@@ -103,7 +103,9 @@ type ConditionByOperator<Index, Sort, F extends keyof Index> =
 
 /** @internal */
 type Conditions<Index, Sort> = {
-  readonly [F in keyof Index]?: ElementOf<Index[F]> | ConditionByOperator<Index, Sort, F>[Operator];
+  readonly [F in keyof Index]?:
+    | ElementOf<Index[F]>
+    | ConditionByOperator<Index, Sort, F>[ListOperator];
 };
 
 /** A filter for the entities of agent `A`. A field takes a value, `in`, `not`, `all` if it is an array, and a range if it is sortable. */

@@ -25,7 +25,7 @@ import type { LocatedAgent } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
 import { sampleKeyOf, sampleRows } from "./row_samples.ts";
 import {
-  type Operator,
+  type ListOperator,
   type Operators,
   operatorTable,
   type RangeOperator,
@@ -58,7 +58,7 @@ function drawCondition(
 ): IndexValue | Operators {
   const value = pick(random, own) ?? null;
   const among = { in: [value, ...others.slice(0, 3)] };
-  const draws: Record<Exclude<Operator, RangeOperator>, () => Operators> = {
+  const draws: Record<Exclude<ListOperator, RangeOperator>, () => Operators> = {
     in: () => among,
     not: () => ({ not: random() < 0.5 ? value : among }),
     all: () => ({ all: own.slice(0, 3) }),

@@ -13,7 +13,7 @@ import type { PageLocation } from "./place.ts";
 import {
   allOperators,
   isValueOperator,
-  type Operator,
+  type ListOperator,
 } from "../../core/messages/list_operators.ts";
 
 export interface ListOptionsProps {
@@ -22,7 +22,7 @@ export interface ListOptionsProps {
   readonly sortable: readonly string[];
 }
 
-const operatorWords: Record<Operator, string> = {
+const operatorWords: Record<ListOperator, string> = {
   in: "is one of",
   not: "is not one of",
   all: "has all of",

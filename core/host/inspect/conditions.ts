@@ -18,7 +18,7 @@ import { eitherOf, type SearchTerm, termsOf, wordCountOf } from "../../text/word
 import { format8TermsOf } from "./legacy/format8_words.ts";
 import { InspectionRefusal } from "./refusal.ts";
 import {
-  type Operator,
+  type ListOperator,
   type Operators,
   operatorTable,
   type RangeOperands,
@@ -105,7 +105,7 @@ export const operatorsOf = (wanted: IndexValue | Operators): Operators =>
   typeof wanted === "object" && wanted !== null ? wanted : { in: [wanted] };
 
 /** The values that a text may stand for: "9.90" is also the number 9.9. */
-export function meaningsOf(value: IndexValue, operator: Operator): IndexValue[] {
+export function meaningsOf(value: IndexValue, operator: ListOperator): IndexValue[] {
   const text = String(value);
   const { kind } = operatorTable[operator];
   if (kind === "prefix") return [text];
