@@ -52,7 +52,6 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "": using("job as sendNextReport"),
   },
   "docs/services/rows.md": {
-    "version": inAgent(durable("")),
     "rows": using("message", inAgent(durable(""))),
     "": using("boxes as mine, channels, holdMs as lastRead"),
   },
@@ -65,14 +64,14 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   "docs/reference/protocols/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
     "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),
-    "activities: { refund": inAgent(`${durable("")} onResult: { refund() {} },`),
+
     "activities": inAgent(`${durable("")} onResult: { reindex() {}, render() {} },`),
     "async reply": using(
       "type Activities, type chat, complete",
       `export default { ${hole} } satisfies Activities<typeof chat>;`,
     ),
   },
-  "docs/services/debugging.md": { "ctx": using("ctx") },
+
   "docs/services/entities.md": { "await": using("carts as client") },
   "docs/services/lists.md": {
     "index: ({ email": inAgent(durable("email: z.string().optional()")),
@@ -90,7 +89,6 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "": using("articles"),
   },
   "docs/services/web_server.md": {
-    "ctx": using("ctx, text as order"),
     "const events": using("client, show, signal"),
   },
   "docs/services/workflows.md": {
@@ -106,18 +104,12 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
       `function* run(flow: FlowOf<typeof expense>, cents: number) { ${hole} }`,
     ),
   },
-  "docs/reference/simulator.md": {
-    "agent": using("defineInvariant, review", `defineInvariant({ doc: "", ${hole} });`),
-    "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
-  },
   "docs/teaching/records.md": {
     "": inAgent(durable("items: z.array(z.string()).default([])")),
   },
   "docs/testing/unit_tests.md": {
     "await": using("bank, order, paid, simulate"),
-    "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),
   },
   "docs/changes/arrays_to_rows.md": { "": inAgent() },
   "docs/changes/schemas_and_code.md": { "": inAgent() },
-  "docs/reference/stored_data.md": { "": inAgent() },
 };

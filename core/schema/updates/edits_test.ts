@@ -102,7 +102,7 @@ for (const [library, schema] of Object.entries(libraries)) {
   });
 }
 
-Deno.test("ctx.update() writes an edit as formats.md says, which older releases refuse", () => {
+Deno.test("ctx.update() writes an edit, which older releases refuse", () => {
   const it = hosted({ items, views: z.int().default(0) });
   it.update(() => ({ items: listOf(100) }));
   it.update(({ items }) => ({ items: [...items.slice(1), itemOf(7)], views: 1 }));
