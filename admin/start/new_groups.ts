@@ -104,7 +104,7 @@ export async function beginReplicas(
 ): Promise<Grid> {
   const replicas = replicasIn(grid, definitions);
   const here = replicas.filter((replica) => replica.box === box);
-  // The only replica of a group has nobody to rejoin. It begins anyway, and after a lost disk its box refuses calls.
+  // The only replica of a group has no peer to catch up from. It begins anyway, and after a lost disk its box refuses calls.
   const sole = isChanging ? [] : soleReplicasOf({ grid, definitions });
   const isLost = (replica: AgentEntry) =>
     !sole.includes(replica) &&

@@ -53,6 +53,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   "docs/services/rows.md": {
     "rows": using("message", inAgent(durable(""))),
+    "version": inAgent(durable("")),
     "": using("boxes as mine, channels, holdMs as lastRead"),
   },
   "docs/services/live.md": {
