@@ -38,12 +38,13 @@ const readersRow = (name: string, title: string, audience: Audience): BenchRow<L
     const afterWarmUp = () => Promise.resolve(void (delays = []));
     const load = { callers: 1, ms: 6000, warmUpMs: 3000, afterWarmUp };
     const figures = await measureLoad(site, load, async () => {
-      const { promise: delivered, resolve } = Promise.withResolvers<void>();
       const [postedAt, before] = [performance.now(), delays.length];
-      onMessage = (received) => {
-        assert.equal(received, serial, "a reader gets each message once");
-        if (delays.push(performance.now() - postedAt) === before + count) resolve();
-      };
+      const delivered = new Promise<void>((resolve) => {
+        onMessage = (received) => {
+          assert.equal(received, serial, "a reader gets each message once");
+          if (delays.push(performance.now() - postedAt) === before + count) resolve();
+        };
+      });
       const message = { serial: ++serial, slot: audience.isLarge ? 1 : serial, text };
       await Promise.all([delivered, product.post(name, message)]);
     });
