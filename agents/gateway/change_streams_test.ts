@@ -43,6 +43,21 @@ for (const [where, home] of Object.entries(homes)) {
     assertEquals(shown(late), ["ovid.missed cundefined"]);
   });
 
+  Deno.test(`a stream that has all earlier changes gets small ones without a query, on ${where}`, () => {
+    const { world, act, get } = site(home);
+    act("a", ["add", "first"]);
+    const stream = get("rows/notes/events", "key=a");
+    world.runFor(100);
+    let queries = 0;
+    world.observe(({ from, envelope }) => {
+      if (from === front && JSON.stringify(envelope).includes('"ovid.changes"')) queries++;
+    });
+    const queriesFor = (...acts) => (act("a", ...acts), world.runFor(100), queries);
+    assertEquals([queriesFor(["add", "x"]), queriesFor(["delete", 1], ["add", "y"])], [0, 0]);
+    assertEquals([queriesFor(["add", "x".repeat(40_000)]), queriesFor(["add", "z"])], [1, 1]);
+    assertEquals(shown(stream), ["row a2", "deleted a1", "row a3", "row a4", "row a5"]);
+  });
+
   slow.test(`readers end with the stored rows, through reconnects and crashes, on ${where}`, () => {
     for (let seed = 1n; seed <= 3n; seed++) {
       const { world, act, get, leave } = site(home, seed);

@@ -65,15 +65,26 @@ export function publishedOf({ instance, scope }: EventStep, given: AnyMessage): 
   throw new RangeError(`Cannot publish ${event.type}: ${size.problem}`);
 }
 
-/** Sends an event to each matching subscriber. Called after the publishing handler has returned. */
-export function sendEvent(step: EventStep, published: Published): void {
+/**
+ * Sends an event to each matching subscriber. Called after the publishing handler has returned.
+ *
+ * @param detail Makes the event for the subscribers who have named its key, if there are any.
+ */
+export function sendEvent(
+  step: EventStep,
+  published: Published,
+  detail?: (step: Step, key: string, event: AnyMessage) => AnyMessage,
+): void {
   const subscriberTable = step.subscriberTables.get(step.self);
   if (subscriberTable === undefined) return;
   sweep(subscriberTable, step.now);
   for (const key of published.key === undefined ? [null] : [null, published.key]) {
-    for (const feed of subscriberTable.byKey.get(key) ?? []) {
+    const feeds = subscriberTable.byKey.get(key);
+    if (feeds === undefined) continue;
+    const event = key !== null && detail ? detail(step, key, published.event) : published.event;
+    for (const feed of feeds) {
       const place = { shard: feed.wish.shard, feed: feed.name, count: ++feed.count };
-      step.sendUnchecked(feed.subscriber, { type: eventType, ...place, ...published });
+      step.sendUnchecked(feed.subscriber, { type: eventType, ...place, ...published, event });
     }
   }
 }

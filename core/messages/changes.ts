@@ -2,11 +2,12 @@
 // ../host/inspect/changes.ts is the agent's side, and follower.ts the other one.
 //
 //   follower                          agent, or the entity's shard
-//       <-------------  ovid.changed  an event (events.ts) that only says that there is something to fetch
+//       <-------------  ovid.changed  an event (events.ts) that says that there is something to fetch
 //       ovid.changes  ------------->  a query: what has changed after this position?
 //       <-------------  ovid.result   the changes, each with the position after it
 //
-// So a live reader and one that catches up take the same path, and a lost event only costs time.
+// So a lost event only costs time. The event of a small step also has the result for readers who had all earlier changes,
+// which spares them the query.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import type { RowId, RowRange } from "../contract/rows.ts";
@@ -61,6 +62,16 @@ export type ChangesResult = {
   /** The position for the reader's next query. */
   readonly position: ChangePosition;
   readonly hasMore?: true;
+};
+
+/** The event that a collection has changed. */
+export type ChangeNotice = {
+  readonly type: typeof changedType;
+  readonly rows: string;
+  /** The position before the step, if that has few changes. */
+  readonly position?: ChangePosition;
+  /** The answer to a query for that position. */
+  readonly result?: ChangesResult;
 };
 
 /** What a reader has of a change: whose it is, and the cursor to resume after it. */

@@ -8,6 +8,7 @@ import { fieldsOf } from "../data/record.ts";
 import {
   type Change,
   changedType,
+  type ChangeNotice,
   type ChangePosition,
   type ChangesQuery,
   type ChangesResult,
@@ -163,12 +164,22 @@ export function hearEvent<Owner>(
   const isNotice = event.type === changedType;
   const followed = topic === null ? undefined : follower.get(topic);
   if (followed === undefined) return isNotice;
+  const notice = isNotice ? event as ChangeNotice : undefined;
+  const { position, result } = notice ?? {};
+  /** The readers who had all earlier changes. They are served last, since they then change the groups. */
+  let current: ReaderGroup<Owner> | undefined;
   for (const group of followed.groups.values()) {
-    const { rows } = group.query;
+    const { query, query: { rows } } = group;
+    if (result !== undefined && rows === notice?.rows) {
+      const isIdle = !group.isStale && group.ticks === undefined;
+      if (isIdle && query.position === position) current = group;
+      if (group === current || query.position === result.position) continue;
+    }
     group.isStale ||= event.type === missed.type ||
-      (rows === undefined ? "ovid.attempt" in event : isNotice && event.rows === rows);
+      (rows === undefined ? "ovid.attempt" in event : rows === notice?.rows);
     askIfDue(followed, group, ports);
   }
+  if (current !== undefined && result !== undefined) advance(follower, current, result, ports);
   return isNotice;
 }
 
@@ -193,10 +204,21 @@ export function takeChanges<Owner>(
   result: ChangesResult,
   ports: FollowerPorts<Owner>,
 ): void {
+  if (group.round !== round || group.ticks === undefined) return;
+  group.ticks = undefined;
+  advance(follower, group, result, ports);
+}
+
+/** Gives the readers of a group the changes after its position, and moves them to the next one. */
+function advance<Owner>(
+  follower: ChangeFollower<Owner>,
+  group: ReaderGroup<Owner>,
+  result: ChangesResult,
+  ports: FollowerPorts<Owner>,
+): void {
   const { key } = group.query;
   const followed = follower.get(key);
-  if (followed === undefined || group.round !== round || group.ticks === undefined) return;
-  group.ticks = undefined;
+  if (followed === undefined) return;
   const isStale = group.isStale || result.hasMore === true;
   const shared = new Map<string, (Change & Resumable)[]>();
   const joined = new Set<ReaderGroup<Owner>>();

@@ -5,13 +5,13 @@ import { z } from "zod";
 import { pick, randomInteger } from "../../core/random.ts";
 
 /** Each act is the JSON of a method of the collection with its arguments, or of "drop" or "throw". */
-export const notesOf = (collection = {}) =>
+export const notesOf = (collection = {}, fromClients = ["act", "rows.notes"]) =>
   defineAgent({
     type: "notes",
     keyedBy: "key",
     protocol: { act: z.object({ key: z.string(), acts: z.array(z.string()) }) },
     requests: { act: null },
-    fromClients: ["act", "rows.notes"],
+    fromClients,
     durable: z.object({}),
     rows: {
       notes: { schema: z.object({ text: z.string() }), feed: true, ...collection },

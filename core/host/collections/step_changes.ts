@@ -1,13 +1,16 @@
 // Collects a step's changes to the collections with `feed`. When the step ends, they are appended
 // to the change logs (change_log.ts), and subscribers are notified.
 
-import { changedType } from "../../messages/changes.ts";
+import { changedType, type ChangePosition } from "../../messages/changes.ts";
 import { dataOf, type Step, type StepRows, volatilePart } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
 import type { HandlerRows } from "./array_rows.ts";
 import { ChangeLog, type LoggedChange, usualLogSizes } from "./change_log.ts";
 import { logNameOf } from "../../contract/owned_keys.ts";
 import { allPositions } from "./entity_rows.ts";
+
+/** The most changes of a step that its notice may carry. */
+const attachedMax = 16;
 
 /** A short text that identifies the agent's current start. */
 export const startMarkOf = (step: Step): string =>
@@ -50,17 +53,27 @@ export function writeLogs(step: Step, own: StepRows<HandlerRows>): void {
   const data = dataOf(step);
   own.changes = undefined;
   for (const [collection, { before, all }] of changes) {
-    const log = new ChangeLog(rows, collection);
+    const log = new ChangeLog(rows, collection, step.restoreName);
+    const position = all.length <= attachedMax ? log.positionAt(log.end) : undefined;
     const marks = { start: startMarkOf(step), step: data.position.toString(36) };
     log.append(all, before, marks, baseOf(data).options.limits.logSizes ?? usualLogSizes);
-    announce(step, collection);
+    announce(step, collection, position);
   }
   own.logGrowth += rows.growth - growth;
 }
 
-/** Tells the entity's subscribers, once the step is committed, that a collection has changed. */
-export function announce(step: Step, collection: string): void {
+/**
+ * Tells the entity's subscribers, once the step is committed, that a collection has changed.
+ *
+ * @param position As in `ChangeNotice`.
+ */
+export function announce(step: Step, rows: string, position?: ChangePosition): void {
   const { key, isDetached } = step.scope ?? {};
   if (key === undefined || isDetached) return;
-  (step.published ??= []).push({ key, event: { type: changedType, rows: collection } });
+  const event = {
+    type: changedType,
+    rows,
+    ...position !== undefined && { position },
+  };
+  (step.published ??= []).push({ key, event });
 }

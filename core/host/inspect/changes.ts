@@ -1,14 +1,16 @@
 // Answers `ovid.changes` (../../messages/changes.ts): what has changed in one entity after a position.
 
-import type { RowId, RowRange } from "../../contract/rows.ts";
+import type { AnyMessage } from "../../contract/agent.ts";
+import { clientNameOfRows, type RowId, type RowRange } from "../../contract/rows.ts";
 import type { Json } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
-import { lengths } from "../../data/lengths.ts";
+import { lengths, roughLength } from "../../data/lengths.ts";
 import { valueOfSortKey } from "../../data/sort_key.ts";
 import { messageOf, unlessThrown } from "../../error.ts";
 import {
   type Change,
   changeLimits,
+  type ChangeNotice,
   type ChangePosition,
   type ChangesQuery,
   type ChangesResult,
@@ -28,6 +30,9 @@ import type { Emitted } from "../../contract/activity.ts";
 
 /** The most changes of one result. */
 const changesMax = 256;
+
+/** The most characters of changes in a notice. Even with escapes, they stay below the limit of an event. */
+const attachedLengthMax = 32_000;
 
 type Changes = [after: ChangePosition, change: Change][];
 
@@ -54,6 +59,20 @@ export function positionsOf(
     const log = unlessThrown(() => new ChangeLog(collection.rowsOf(key), name, restoreName));
     return [key, log?.positionAt(log.end) ?? lostPosition];
   });
+}
+
+/**
+ * A step's notice with its changes, if they are short and may be read. Any client can subscribe to the notice, so only
+ * rows that any client can list are attached.
+ */
+export function withChanges(step: Step, key: string, notice: AnyMessage): AnyMessage {
+  const { rows, position } = notice as ChangeNotice;
+  const isListable = step.instance.definition.fromClients?.includes(clientNameOfRows(rows)) ?? true;
+  if (position === undefined || !isListable) return notice;
+  // Whether a step succeeds must not depend on its subscribers.
+  const result = unlessThrown(() => rowChangesAfter(step, rows, { key, position }));
+  const isShort = result !== undefined && roughLength(result) <= attachedLengthMax;
+  return isShort ? { ...notice, result: result as Json } : notice;
 }
 
 function rowChangesAfter(step: Step, name: string, { key, position }: ChangesQuery): ChangesResult {

@@ -153,6 +153,27 @@ Deno.test("a restore ends each cursor, since its reader may have seen a later pa
   }
 });
 
+Deno.test("a notice has rows only if clients may list them, and its subscriber has named the key", () => {
+  const noticesOf = (fromClients) => {
+    const agent = new Accounts(notesOf({}, fromClients));
+    for (const [from, keys] of [["one", ["a"]], ["all", null]]) {
+      agent.deliver(from, {
+        type: "ovid.subscribe",
+        session: "",
+        number: 1,
+        shard: 0,
+        shards: 1,
+        keys,
+      });
+    }
+    act(agent, ["add", "first"]);
+    const events = act(agent, ["add", "secret"]).filter(({ type }) => type === "ovid.event");
+    return events.map((each) => `${each.to} ${JSON.stringify(each).includes("secret")}`).sort();
+  };
+  assertEquals(noticesOf(["act", "rows.notes"]), ["all false", "one true"]);
+  assertEquals(noticesOf(["act"]), ["all false", "one false"]);
+});
+
 Deno.test("large rows come a few at a time", () => {
   const agent = new Accounts(notesOf());
   let { position } = load(agent);

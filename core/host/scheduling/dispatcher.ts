@@ -8,6 +8,7 @@ import { proxyOn } from "../../grid/parts.ts";
 import type { AgentId, BoxId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
 import { startTraceOf } from "../../messages/start_trace.ts";
+import { withChanges } from "../inspect/changes.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "../handlers/context.ts";
 import type { CausalDependency, EffectRecorder, HostCounters } from "../handlers/effects.ts";
@@ -323,8 +324,9 @@ export class Dispatcher {
     try {
       context.verify(handler(instance.state, arg1, arg2));
       for (const event of context.published ?? noEvents) {
-        if (event.event.type !== changedType) published?.(event);
-        sendEvent(context, event);
+        const isNotice = event.event.type === changedType;
+        if (!isNotice) published?.(event);
+        sendEvent(context, event, isNotice ? withChanges : undefined);
       }
       if (instance.stopping) {
         instance.status = "stopped";
