@@ -93,6 +93,7 @@ export class ChatServers {
     const small = { product: await ovidChat(site, "small"), channels: smallChannels };
     await this.#load(small.product, batchesOf(small.channels));
     await finishImport(small);
+    await small.product.finishWrites(smallChannels.length * smallSize);
     await small.product.restart();
     const largeChannel: ChannelSize = ["team/c0", 10 * site.size];
     const large = { product: await ovidChat(site, "large"), channels: [largeChannel] };
@@ -102,6 +103,8 @@ export class ChatServers {
       peaksMb.push(await peakMbOf(work, () => memoryMbOf(large.product.pid())));
     }
     await finishImport(large);
+    // Otherwise the next start would store the rest of the import, and that would count towards the calls.
+    await large.product.finishWrites(largeChannel[1]);
     await large.product.restart();
     return { small, large, peaksMb };
   }
