@@ -114,7 +114,7 @@ const search = defineStandIn({
 });
 
 const shopping = shopGrid.simulation.workload;
-const answeredByState = (each: object) => ({ ...each, answers: ["state"] });
+const withAnswer = (each) => ({ ...each, answers: [`${each.message.type}.done`] });
 
 export const trials = {
   "a counter": (way: Placing[]) => ({
@@ -127,7 +127,7 @@ export const trials = {
       stock: { type: "./stock.ts", attrs: { unitsOfEach: 25 }, ...way.at(-1 - index)?.("item") },
     })),
     types: { "./order.ts": withSmallLimits(order), "./stock.ts": withSmallLimits(stock) },
-    simulation: { workload: { ...shopping, messages: shopping.messages.map(answeredByState) } },
+    simulation: { workload: { ...shopping, messages: shopping.messages.map(withAnswer) } },
     invariants: [{ name: "books", invariant: books }],
     standIns: { orders: bank },
   }),
