@@ -1,6 +1,7 @@
 // Runs `ovid sim` on a copy of an example, into which a test can put a mistake.
 
 import { assert } from "@std/assert";
+import { cpSync } from "node:fs";
 import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 
 type Change = readonly [file: string, from: string, to: string];
@@ -11,9 +12,9 @@ export async function simulateExample(
   runs: number,
   changes: readonly Change[] = [],
 ) {
-  using workspace = new Workspace().copyAsIs("examples", example);
+  using workspace = new Workspace();
   // The addresses decide what a seed does, so they must not be free ports.
-  Deno.copyFileSync(projectPath("examples", example, "grid.json"), workspace.file("grid.json"));
+  cpSync(projectPath("examples", example), workspace.path, { recursive: true });
   for (const [name, from, to] of changes) {
     const source = Deno.readTextFileSync(workspace.file(name));
     assert(source.includes(from), `${name} has ${from}`);
