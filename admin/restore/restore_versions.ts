@@ -84,11 +84,14 @@ function sourceOf(entry: AgentEntry, sources: readonly Source[]): Source | undef
 }
 
 /**
- * Whether the code may lack an `upgrade` step for stored data. Steps are removed from the oldest on. If `durable` is a
- * function, an agent without any steps refuses older data by itself.
+ * Whether the code may lack an `upgrade` step for stored data. Steps are removed from the oldest version on, those of the
+ * state and of rows together. If `durable` is a function, an agent without any steps refuses older data by itself.
  */
-function mayLackStep(stored: number, { version, shapes, steps = [] }: Meaning): boolean {
-  const [first] = steps;
+function mayLackStep(
+  stored: number,
+  { version, shapes, steps = [], rowSteps = {} }: Meaning,
+): boolean {
+  const [first] = [steps, ...Object.values(rowSteps)].flat().sort((a, b) => a - b);
   if (first === undefined) return stored < version && shapes?.[stateSubject] !== undefined;
   return first > stored + 1;
 }

@@ -152,6 +152,21 @@ for (const [where, place] of Object.entries(places)) {
   }
 }
 
+Deno.test("a restore takes a backup from before a version that has a step only for rows", async () => {
+  await using boxes = new Wallets(places["one box"]);
+  const withRows = (version, upgrade) =>
+    walletOf(
+      `keyedBy: "id", version: ${version}, rows: { notes: { schema: z.object({}), upgrade: ${upgrade} } },`,
+    );
+  await boxes.deploy(withRows(1, "{}"), "--new");
+  const before = await boxes.backUp("before");
+  assert(!(await boxes.restore(withRows(2, "{ 2: (old) => old }"), before)).includes("no step"));
+  assertEquals(
+    times(await boxes.refusedRestore(withRows(2, "{}"), before), "no step to version 2"),
+    1,
+  );
+});
+
 for (const where of ["one box", "a group"]) {
   Deno.test(`a start expects the change of a function that index calls: ${where}`, async () => {
     await using boxes = new Wallets(places[where]);
