@@ -23,7 +23,7 @@ import {
   streamItems,
 } from "./pages.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
-import { findUnfit, problemOf } from "./unfit.ts";
+import { findUnfit, ownersOfFailedRows, problemOf } from "./unfit.ts";
 import { findUnplaced } from "./unplaced.ts";
 import { failingEntities, firstFailingOf } from "./views.ts";
 import type { IndexFilter } from "../../store_index.ts";
@@ -176,7 +176,11 @@ function* findFailing(query: IndexQuery, question: ListQuestion, step: Step): It
   }
   const unfit = findUnfit(step, limits.from);
   const rest = unfit.rest?.startsWith(rowKeyOf(question.prefix ?? "")) ? unfit.rest : undefined;
-  const any = unionOf([seekIn(failingEntities(step), limits.limit + 1), seekAmong(unfit.keys)]);
+  const any = unionOf([
+    seekIn(failingEntities(step), limits.limit + 1),
+    seekAmong(unfit.keys),
+    seekAmong(ownersOfFailedRows(step)),
+  ]);
   const tried: Seek = (from) => {
     const place = any(from);
     return place !== undefined && (rest === undefined || place < rest) ? place : undefined;
