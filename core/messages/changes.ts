@@ -36,7 +36,7 @@ export const lostPosition: ChangePosition = "-";
  * Matches the position of a collection that has never had a row. Shards that do not own the entity
  * return it too.
  */
-const blankPosition = /^(r\w+\.)?0\.0\.0-0$/;
+const blankPosition = /^\w+\.0\.0\.0-0$/;
 
 export type ChangesQuery = {
   readonly key: string;

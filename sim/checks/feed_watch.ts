@@ -32,8 +32,6 @@ const busyListsMax = 5;
 interface WatchedFeed {
   readonly agent: string;
   readonly rows: string;
-  /** Whether the run has one version of the agent. An upgrade may change each row, without an event. */
-  readonly hasOneCode: boolean;
   /** The keys of the entities that have rows now. */
   keys(): readonly string[];
 }
@@ -61,10 +59,9 @@ export function feedWatchesOf(
     const keys = () =>
       runners().filter((each) => each.agent === agent)
         .flatMap((each) => [...rowTextsOf(instanceOf(stage.world, each)).keys()]);
-    const hasOneCode = definitions.length === 1;
     return Object.keys(definitions[0]?.rows ?? {})
       .filter((rows) => definitions.every((each) => each.rows?.[rows]?.feed))
-      .map((rows) => new FeedWatch(stage, { agent, rows, hasOneCode, keys }));
+      .map((rows) => new FeedWatch(stage, { agent, rows, keys }));
   });
 }
 
@@ -171,7 +168,7 @@ class FeedWatch {
 
   /** Calls `then` with the cursor of a new list, or without one if the reader was compared. */
   #compare(reader: FeedReader, then: (differentCursor?: string) => void): void {
-    const { rows, hasOneCode } = this.feed;
+    const { rows } = this.feed;
     const placeOf = (cursor: string) => [...positionsIn(cursor, rows, reader.keys)].join();
     // Rows come as they are when they are read. Only a reader that was there before the list cannot be ahead of it.
     const before = reader.waiting.length === 0 ? reader.cursor : undefined;
@@ -180,7 +177,7 @@ class FeedWatch {
       if (reader.cursor !== before || placeOf(page.cursor) !== placeOf(before)) {
         return then(page.cursor);
       }
-      const difference = reader.copy.differenceFrom(page.rows, hasOneCode);
+      const difference = reader.copy.differenceFrom(page.rows);
       if (difference !== undefined) this.#fail(reader, `has had all changes, but ${difference}`);
       this.#stage.count("feeds checked");
       then();

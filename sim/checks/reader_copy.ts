@@ -30,13 +30,13 @@ export class ReaderCopy {
   }
 
   /** Says how the copy differs from the stored rows; undefined if it does not. */
-  differenceFrom(stored: Page, comparesValues: boolean): string | undefined {
+  differenceFrom(stored: Page): string | undefined {
     const rest = new Map(this.#entities.entries().map(([key, own]) => [key, new Map(own)]));
     for (const { key, id, row } of stored) {
       const name = `the row ${JSON.stringify(id)} of ${key}`;
       const own = rest.get(key)?.get(id);
       if (!rest.get(key)?.delete(id)) return `lacks ${name}`;
-      if (comparesValues && differenceOf(own, row) !== undefined) return `has ${name} as it was`;
+      if (differenceOf(own, row) !== undefined) return `has ${name} as it was`;
     }
     const [key, extra] = rest.entries().find(([, { size }]) => size > 0) ?? [];
     return extra && `still has the row ${JSON.stringify([...extra.keys()][0])} of ${key}`;

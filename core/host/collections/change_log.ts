@@ -4,8 +4,9 @@
 // copied, moved and deleted with the rows.
 //
 // A restore truncates the log, and later changes reuse the same places. It may also undo rows that
-// a reader has seen in a later page, which no position records. So a position names its restore,
-// and is invalid after any other.
+// a reader has seen in a later page, which no position records. A deploy may change how all rows
+// are shown. So a position begins with an epoch, which names the restore and the rows' shape, and
+// is invalid in any other.
 //
 // A data folder that was copied back by hand has no restore name. So each chunk also has a mark,
 // which identifies the start of the agent and the step that began the chunk, and each start begins
@@ -18,6 +19,7 @@ import { sortKeyOf } from "../../data/sort_key.ts";
 import type { ChangePosition } from "../../messages/changes.ts";
 import type { Interval } from "../../store_index.ts";
 import type { HandlerRows } from "./array_rows.ts";
+import type { Step } from "../step.ts";
 import type { LogSizes } from "../store/rules.ts";
 import { digestOf } from "../../data/digest.ts";
 
@@ -43,17 +45,22 @@ export interface LogPlace {
 
 const formatPlace = ({ chunk, count, mark }: LogPlace): string => `${chunk}.${count}.${mark}`;
 
+/** What the positions of a collection begin with. */
+export function epochOf({ restoreName = "", instance }: Step, collection: string): string {
+  const shape = instance.definition.derived?.rowCodecs?.get(collection)?.shape;
+  return digestOf([restoreName, shape]).toString(36);
+}
+
 export class ChangeLog {
   readonly #rows: HandlerRows;
   readonly #collection: string;
   readonly #name: string;
-  /** The prefix of each position: a digest of the restore's name, or empty without a restore. */
-  readonly #restore: string;
+  readonly #epoch: string;
   readonly #chunks = new Map<number, Chunk | undefined>();
 
-  /** @param restoreName As in `HostOptions`. Only positions need it. */
-  constructor(rows: HandlerRows, collection: string, restoreName?: string) {
-    this.#restore = restoreName === undefined ? "" : `r${digestOf(restoreName).toString(36)}.`;
+  /** @param epoch From {@linkcode epochOf}. Only positions need it. */
+  constructor(rows: HandlerRows, collection: string, epoch = "") {
+    this.#epoch = epoch;
     this.#rows = rows;
     this.#collection = collection;
     this.#name = logNameOf(collection);
@@ -81,7 +88,7 @@ export class ChangeLog {
   positionAt(place: LogPlace): ChangePosition {
     const { end } = this;
     const isEnd = place.chunk === end.chunk && place.count === end.count;
-    return `${this.#restore}${formatPlace(end)}${isEnd ? "" : `.${place.chunk}.${place.count}`}`;
+    return `${this.#epoch}.${formatPlace(end)}${isEnd ? "" : `.${place.chunk}.${place.count}`}`;
   }
 
   /**
@@ -89,8 +96,8 @@ export class ChangeLog {
    * needs, or has diverged from its position.
    */
   placeOf(position: ChangePosition): Omit<LogPlace, "mark"> | undefined {
-    const { place, end, restore } = parsePosition(position) ?? {};
-    if (place === undefined || end === undefined || restore !== this.#restore) return undefined;
+    const { place, end, epoch } = parsePosition(position) ?? {};
+    if (place === undefined || end === undefined || epoch !== this.#epoch) return undefined;
     const isKept = place.chunk === end.chunk || this.#chunkAt(place.chunk || 1) !== undefined;
     return isKept && this.#has(end) ? place : undefined;
   }
@@ -152,7 +159,7 @@ export class ChangeLog {
 }
 
 interface ParsedPosition {
-  readonly restore: string;
+  readonly epoch: string;
   /** How far the reader has read. */
   readonly place: Omit<LogPlace, "mark">;
   /** The end of the log when the position was made. */
@@ -161,11 +168,11 @@ interface ParsedPosition {
 
 /** Parses a position; undefined if it is malformed. */
 export function parsePosition(position: ChangePosition): ParsedPosition | undefined {
-  const [, restore = "", chunk, count, mark, ownChunk = chunk, ownCount = count] =
-    /^(r\w+\.)?(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
+  const [, epoch = "", chunk, count, mark, ownChunk = chunk, ownCount = count] =
+    /^([\da-z]+)\.(\d+)\.(\d+)\.([\da-z-]+)(?:\.(\d+)\.(\d+))?$/.exec(position) ?? [];
   if (mark === undefined) return undefined;
   return {
-    restore,
+    epoch,
     place: { chunk: Number(ownChunk), count: Number(ownCount) },
     end: { chunk: Number(chunk), count: Number(count), mark },
   };

@@ -5,7 +5,7 @@ import { changedType, type ChangePosition } from "../../messages/changes.ts";
 import { dataOf, type Step, type StepRows, volatilePart } from "../step.ts";
 import { baseOf } from "../store/overlay.ts";
 import type { HandlerRows } from "./array_rows.ts";
-import { ChangeLog, type LoggedChange, usualLogSizes } from "./change_log.ts";
+import { ChangeLog, epochOf, type LoggedChange, usualLogSizes } from "./change_log.ts";
 import { logNameOf } from "../../contract/owned_keys.ts";
 import { allPositions } from "./entity_rows.ts";
 
@@ -53,7 +53,7 @@ export function writeLogs(step: Step, own: StepRows<HandlerRows>): void {
   const data = dataOf(step);
   own.changes = undefined;
   for (const [collection, { before, all }] of changes) {
-    const log = new ChangeLog(rows, collection, step.restoreName);
+    const log = new ChangeLog(rows, collection, epochOf(step, collection));
     const position = all.length <= attachedMax ? log.positionAt(log.end) : undefined;
     const marks = { start: startMarkOf(step), step: data.position.toString(36) };
     log.append(all, before, marks, baseOf(data).options.limits.logSizes ?? usualLogSizes);

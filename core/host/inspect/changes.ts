@@ -20,7 +20,7 @@ import { missed } from "../../messages/events.ts";
 import { invalidAt } from "../../messages/failure.ts";
 import { isLostRow, isStoreError } from "../../store.ts";
 import type { Interval } from "../../store_index.ts";
-import { ChangeLog, type LoggedChange } from "../collections/change_log.ts";
+import { ChangeLog, epochOf, type LoggedChange } from "../collections/change_log.ts";
 import { startMarkOf } from "../collections/step_changes.ts";
 import type { Step } from "../step.ts";
 import { emittedLogOf } from "../work/emitted_log.ts";
@@ -50,13 +50,15 @@ export function changesOf(step: Step, query: ChangesQuery): ChangesResult {
  * resume from the page. Undefined if no subscription could.
  */
 export function positionsOf(
-  { restoreName }: Step,
+  step: Step,
   collection: ListedCollection,
 ): (readonly [key: string, ChangePosition])[] | undefined {
   const { name, owners = [], hasFeed } = collection;
   if (!hasFeed || owners.length === 0 || owners.length > changeLimits.keys) return undefined;
   return owners.map((key) => {
-    const log = unlessThrown(() => new ChangeLog(collection.rowsOf(key), name, restoreName));
+    const log = unlessThrown(() =>
+      new ChangeLog(collection.rowsOf(key), name, epochOf(step, name))
+    );
     return [key, log?.positionAt(log.end) ?? lostPosition];
   });
 }
@@ -81,7 +83,7 @@ function rowChangesAfter(step: Step, name: string, { key, position }: ChangesQue
     const why = `the collection ${name} has no feed. Give it the option feed: true`;
     throw new InspectionRefusal(invalidAt("rows", why));
   }
-  const log = new ChangeLog(collection.rowsOf(key), name, step.restoreName);
+  const log = new ChangeLog(collection.rowsOf(key), name, epochOf(step, name));
   const end = log.positionAt(log.end);
   if (position === undefined) return { changes: [], position: end };
   const start = log.placeOf(position);

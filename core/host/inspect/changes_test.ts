@@ -2,6 +2,8 @@
 // subscriptions around them.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { defineAgent } from "../../definitions/define.ts";
 import { applyChange, drawActs, notesOf } from "../../../tests/rigs/fed_rows.ts";
 import { Accounts } from "../../../tests/rigs/stored.ts";
 import { positionsIn } from "../../messages/changes.ts";
@@ -73,17 +75,22 @@ Deno.test("a reader that has all changes has the stored rows, through throws, re
   }
 });
 
+const soundPositionAt = ChangeLog.prototype.positionAt;
+
 const bugs = {
   "a position that ignores the marks of the log": {
     recorded: 1,
     placeOf(position) {
-      const [chunk, count, , ...own] = position.split(".");
+      const [, chunk, count, , ...own] = position.split(".");
       return { chunk: Number(own[0] ?? chunk), count: Number(own[1] ?? count) };
     },
   },
   "a position without the end of the log": {
     recorded: 46,
-    positionAt: ({ chunk, count, mark }) => `${chunk}.${count}.${mark}`,
+    positionAt(place) {
+      const [epoch] = soundPositionAt.call(this, place).split(".");
+      return `${epoch}.${place.chunk}.${place.count}.${place.mark}`;
+    },
   },
 };
 
@@ -151,6 +158,47 @@ Deno.test("a restore ends each cursor, since its reader may have seen a later pa
     agent.restart();
     assertEquals(typesAfter(fresh), "row");
   }
+});
+
+/** The agent of `notesOf` at another version. */
+const versionOf = (version, collection) =>
+  defineAgent({
+    type: "notes",
+    version,
+    keyedBy: "key",
+    durable: z.object({}),
+    rows: { notes: { schema: z.object({ text: z.string() }), feed: true, ...collection } },
+    on: {},
+  });
+
+Deno.test("a deploy ends a cursor only if it may show the rows differently", () => {
+  const agent = new Accounts(notesOf());
+  act(agent, ["add", "x"]);
+  const typesAfter = (definition) => {
+    const { position } = load(agent);
+    agent.restart(definition);
+    return changesAfter(agent, position).changes.map(([, { type }]) => type).join();
+  };
+  const schema = z.object({ text: z.string(), likes: z.int().default(0) });
+  const upgrade = { 3: (old) => ({ ...old, text: old.text.toUpperCase() }) };
+  assertEquals(typesAfter(versionOf(2, {})), "");
+  assertEquals(typesAfter(versionOf(2, { schema })), "ovid.missed");
+  assertEquals(typesAfter(versionOf(3, { schema, upgrade })), "ovid.missed");
+  assertEquals(typesAfter(versionOf(4, { schema, upgrade })), "");
+});
+
+Deno.test("the failing entities include those with a row that its step cannot convert", () => {
+  const agent = new Accounts(notesOf());
+  for (const [key, text] of [["a", "good"], ["b", "bad"]]) {
+    agent.act(key, JSON.stringify(["add", text]));
+  }
+  const convert = (old) => old.text === "bad" ? assert(false, "a bad note") : old;
+  agent.checkpoint();
+  agent.restart(versionOf(2, { upgrade: { 2: convert } }));
+  agent.advance(1000);
+  const { items } = agent.inspect("entities", { failing: true });
+  assertEquals(items.map(({ key }) => key), ["b"]);
+  assertMatch(items[0].problem, /row 1 of notes.*a bad note/);
 });
 
 Deno.test("a notice has rows only if clients may list them, and its subscriber has named the key", () => {

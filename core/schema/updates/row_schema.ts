@@ -19,10 +19,13 @@ import { type Fit, quickFitOf } from "../state/quick_fit.ts";
 import { defined, StateSchema } from "./state_schema.ts";
 import { unlessThrown } from "../../error.ts";
 import { readJson } from "../../data/json.ts";
+import { digestOf } from "../../data/digest.ts";
+import { fieldPathsOf, placesIn } from "../state/field_paths.ts";
 import { defaultsByField } from "../state/defaults.ts";
 
 export class RowSchema implements RowCodec {
   readonly code: AgentDefinition;
+  readonly shape: number;
   readonly #schema: StateSchema;
   readonly #fits: Fit;
   /** What comes before the fields in the text of a row of this version. */
@@ -32,6 +35,8 @@ export class RowSchema implements RowCodec {
   constructor(schema: Schema<unknown>, code: AgentDefinition) {
     this.code = code;
     this.#schema = new StateSchema(schema, "row");
+    const lastStep = code.derived?.upgradeSteps?.at(-1) ?? 0;
+    this.shape = digestOf([lastStep, placesIn(fieldPathsOf(this.#schema.type))]);
     this.#fits = quickFitOf(this.#schema.type);
     this.#currentStart = `{"version":${code.version},"state":`;
     this.#hasNoDefaults = defaultsByField(this.#schema.type).values().every(({ length }) =>
