@@ -30,7 +30,7 @@ import {
 } from "../../transport/identity.ts";
 import type { Guest } from "../box_options.ts";
 import { RecentMap } from "../recent_map.ts";
-import { clientNameOfRows } from "../../core/contract/rows.ts";
+import { clientNameOfRows, clientsMayList } from "../../core/contract/rows.ts";
 import { quote } from "../../core/text/wording.ts";
 import { entityKeyOf } from "../../core/contract/entity_key.ts";
 
@@ -237,7 +237,7 @@ export class ClientTable {
     const definition = this.#options.definitions.get(receiver.type) ?? {};
     if (!takesSubscribers(definition)) return "the agent takes nothing from clients";
     // A list shows whole rows, which a query that clients may not send would otherwise guard.
-    if (typeof rows === "string" && !isOpen(definition, clientNameOfRows(rows))) {
+    if (typeof rows === "string" && !clientsMayList(definition, rows)) {
       return `fromClients does not name ${quote(clientNameOfRows(rows))}`;
     }
     return validateRight(proof, "write");

@@ -63,6 +63,12 @@ export function listOptionsOf(
 /** The name under which `fromClients` lets clients list a collection. */
 export const clientNameOfRows = (collection: string): string => `rows.${collection}`;
 
+/** Whether an agent's `fromClients` lets clients read a collection. */
+export const clientsMayList = (
+  { fromClients }: { readonly fromClients?: readonly string[] | undefined },
+  collection: string,
+): boolean => fromClients?.includes(clientNameOfRows(collection)) ?? true;
+
 /** A row with the key of its entity, and its id. */
 export type ListedRow<Row = Record<string, unknown>> = {
   readonly key: string;

@@ -11,7 +11,7 @@ import { describeMismatch } from "../../core/schema/schema.ts";
 import { differenceOf } from "../../core/text/difference.ts";
 import { offeredBy } from "./generated/offers.ts";
 import type { ScriptedAgents } from "./scripted_client.ts";
-import { clientNameOfRows } from "../../core/contract/rows.ts";
+import { clientNameOfRows, clientsMayList } from "../../core/contract/rows.ts";
 import { entityKeyOf } from "../../core/contract/entity_key.ts";
 
 type Agents = ReadonlyMap<string, AgentDefinition>;
@@ -127,11 +127,11 @@ export function validateAgents(
 
 function validateRowAccess(
   agent: string,
-  { fromClients }: AgentDefinition,
+  definition: AgentDefinition,
   rows: string,
 ): string | undefined {
+  if (clientsMayList(definition, rows)) return undefined;
   const name = clientNameOfRows(rows);
-  if (fromClients?.includes(name) ?? true) return undefined;
   return `${agent} does not show ${show(name)} to clients: it is not in fromClients`;
 }
 

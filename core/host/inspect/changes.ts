@@ -1,7 +1,7 @@
 // Answers `ovid.changes` (../../messages/changes.ts): what has changed in one entity after a position.
 
 import type { AnyMessage } from "../../contract/agent.ts";
-import { clientNameOfRows, type RowId, type RowRange } from "../../contract/rows.ts";
+import { clientsMayList, type RowId, type RowRange } from "../../contract/rows.ts";
 import type { Json } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { lengths, roughLength } from "../../data/lengths.ts";
@@ -55,10 +55,9 @@ export function positionsOf(
 ): (readonly [key: string, ChangePosition])[] | undefined {
   const { name, owners = [], hasFeed } = collection;
   if (!hasFeed || owners.length === 0 || owners.length > changeLimits.keys) return undefined;
+  const epoch = epochOf(step, name);
   return owners.map((key) => {
-    const log = unlessThrown(() =>
-      new ChangeLog(collection.rowsOf(key), name, epochOf(step, name))
-    );
+    const log = unlessThrown(() => new ChangeLog(collection.rowsOf(key), name, epoch));
     return [key, log?.positionAt(log.end) ?? lostPosition];
   });
 }
@@ -69,8 +68,7 @@ export function positionsOf(
  */
 export function withChanges(step: Step, key: string, notice: AnyMessage): AnyMessage {
   const { rows, position } = notice as ChangeNotice;
-  const isListable = step.instance.definition.fromClients?.includes(clientNameOfRows(rows)) ?? true;
-  if (position === undefined || !isListable) return notice;
+  if (position === undefined || !clientsMayList(step.instance.definition, rows)) return notice;
   // Whether a step succeeds must not depend on its subscribers.
   const result = unlessThrown(() => rowChangesAfter(step, rows, { key, position }));
   const isShort = result !== undefined && roughLength(result) <= attachedLengthMax;
