@@ -31,7 +31,7 @@ const partLength = 100;
 /** How many times longer it takes to execute an entry than to write, send or receive it. */
 const executionFactor = 4;
 
-/** How long the longest log takes to execute, at most. */
+/** How long a box takes to execute its logs, at most. */
 const logUsMax = 4_000_000;
 
 /** The longest time between the restarts of the first box and the last. */
@@ -93,8 +93,10 @@ export class ColdStart implements Load {
       }
     }
     const random = faultRandom(world.seed, "coldStart");
-    // As on a real box, handling one message must take much less than the election timeout.
-    const mostUs = Math.min(1000 * this.#electionMs() / 2, logUsMax / longest) / executionFactor;
+    // As on a real box, a heartbeat must wait much less than the election timeout. It may wait for
+    // one message of each replica on its box, so these share the time.
+    const messageUs = Math.min(1000 * this.#electionMs() / 2, logUsMax / longest);
+    const mostUs = messageUs / this.#replicasPerBox() / executionFactor;
     this.#entryUs = Math.ceil(mostUs * randomInteger(random, 25, 100) / 100);
     this.queueUsMax = queuedMax * this.#entryUs;
     count("fault.coldStart");
@@ -150,6 +152,12 @@ export class ColdStart implements Load {
 
   #stateOf(agent: string): State | undefined {
     return this.#world.stateOf(agent) as State | undefined;
+  }
+
+  /** The most replicas that any box has. */
+  #replicasPerBox(): number {
+    const byBox = Map.groupBy(this.#replicas, ({ box }) => box);
+    return Math.max(1, ...Array.from(byBox.values(), ({ length }) => length));
   }
 
   /** The shortest election timeout of any replica. */

@@ -1,11 +1,19 @@
 // The simulation of examples/team_chat passes, and catches a canary for each of its invariants.
 
 import { assertEquals, assertMatch } from "@std/assert";
+import { ovid, projectPath } from "../e2e/shared/support.ts";
 import { simulateExample } from "./simulate_example.ts";
 
 Deno.test("the simulation of the team chat passes", async () => {
   const { code, printed } = await simulateExample("team_chat", 20);
   assertEquals(code, 0, printed);
+});
+
+Deno.test("the chat's five groups serve again after a cold start on two boxes", async () => {
+  const grid = projectPath("examples/team_chat/grid.json");
+  const { code, stdout } = await ovid(["sim", grid, "931891", "--counts"]);
+  assertEquals(code, 0, stdout);
+  assertMatch(stdout, /fault\.coldStart/);
 });
 
 const canaries = [{
