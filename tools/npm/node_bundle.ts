@@ -11,6 +11,7 @@ import { NODE_MODULES } from "./node/modules.ts";
 
 /** The sources that Node has others for. */
 export const IN_NODE: ReadonlyMap<string, string> = new Map([
+  ["box/isolation/pure_guards.ts", "tools/npm/node/pure_guards.ts"],
   ["sim/simulate/user_modules.ts", "tools/npm/node/user_modules.ts"],
 ]);
 

@@ -51,7 +51,7 @@ const known = {
   statSync: (path: string) => infoOf(statSync(path)),
 };
 
-function refuse(): never {
+export function refuse(): never {
   throw new Error("Cannot run a real box in Node: start it with the command ovid");
 }
 
