@@ -44,7 +44,7 @@ async function runCi(runs: Runs): Promise<{ code: number; out: string }> {
         "-y deno@2.9.5 task test") sleep 1000 & cat tests.txt; exit ${tests[1]} ;;
         "-y deno@2.9.5 task test:sim") cat sim.txt; exit ${sim[1]} ;;
         "-y deno@2.9.5 task cost") cat cost.txt; exit ${cost[1]} ;;
-        "-y deno@2.9.5 task test:journeys") sleep 1000 & cat journeys.txt; ${end} ;;
+        "-y deno@2.9.5 task test:e2e --part "*) sleep 1000 & cat journeys.txt; ${end} ;;
       esac
       echo "unexpected: $*"; exit 1`;
     await Deno.writeTextFile(join(folder, "npx"), npx, { mode: 0o755 });

@@ -91,3 +91,8 @@ export function conclude(problems: readonly string[]): void {
 
 /** Every file of the project, with the project files that it imports, also at run time. */
 export type FileGraph = ReadonlyMap<string, readonly string[]>;
+
+/** Whether a file of tests, given by its path below the project's folder, imports a module of the name `rig`. */
+export function importsRig(test: string, rig: string): boolean {
+  return Deno.readTextFileSync(join(ROOT, test)).includes(`/${rig}";`);
+}

@@ -7,7 +7,8 @@ import { type ParsedArguments, UsageError } from "../cli/shell/command.ts";
 import { readArguments } from "./arguments.ts";
 import { startBusyProcesses } from "./busy.ts";
 import { changedPaths, unaffectedTests } from "./changed.ts";
-import { projectFiles, ROOT, runDeno } from "./files.ts";
+import { importsRig, projectFiles, ROOT, runDeno } from "./files.ts";
+import { formatBudget, type Part, partNamed, partOf, partOfVerySlow, PARTS } from "./parts.ts";
 import {
   DENO_TEST,
   type GateStep,
@@ -37,8 +38,8 @@ import {
   TIERS,
 } from "./tiers.ts";
 
-const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N] [--busy N] " +
-  "[--changed COMMIT] [--may-skip TEXT] [--verbose] [PATH ...]";
+const SYNOPSIS = "[--tier NAME] [--part NAME,...] [--nightly] [--filter TEXT] [--seed N] " +
+  "[--jobs N] [--busy N] [--changed COMMIT] [--may-skip TEXT] [--verbose] [PATH ...]";
 
 /** Tests that need the machine to themselves. */
 const ALONE = [
@@ -66,6 +67,9 @@ const TIMES_FOLDER = join(ROOT, ".test_times");
 /** How many of the slowest files are listed. */
 const SLOWEST = 10;
 
+/** The part that runs the examples in comments and pages. */
+const EXAMPLES_PART = partNamed("commands");
+
 /** fast-check takes a signed 32-bit number. */
 const SEED_MAX = 2 ** 31 - 1;
 
@@ -79,6 +83,8 @@ interface Options {
   /** The task that repeats this run. */
   readonly task: Tier | "nightly";
   readonly tests: readonly string[];
+  /** The parts of `test:e2e` that run whole. */
+  readonly parts: readonly Part[];
   /** Whether the examples in comments and pages run, too. */
   readonly withExamples: boolean;
   /** Whether slow tests are left to later tiers. */
@@ -105,6 +111,8 @@ interface TestStep extends GateStep {
   readonly timed: readonly string[];
   /** Where Deno writes its JUnit report, for a step with several files. */
   readonly report?: string;
+  /** The part of `test:e2e` whose budget it uses. */
+  readonly part?: Part | undefined;
 }
 
 /** Whether no other test may run beside a file. Limits on real time count only without busy processes. */
@@ -113,24 +121,28 @@ function runsAlone(test: string, { busy }: Options): boolean {
   return busy === 0 && importsRig(test, "real_time.ts");
 }
 
-function importsRig(test: string, rig: string): boolean {
-  return Deno.readTextFileSync(join(ROOT, test)).includes(`/${rig}";`);
-}
-
-function deferredTests(task: Options["task"], files: readonly string[]): DeferredTests | undefined {
+function deferredTests(
+  task: Options["task"],
+  parts: readonly Part[],
+  files: readonly string[],
+): DeferredTests | undefined {
   if (task !== "test:sim" && task !== "test:e2e") return undefined;
   const { rig, mark } = DEFERRALS[task];
   const imports = new RegExp(`^import \\{.*\\b${rig}\\b.*\\} from ".*/slow\\.ts";`, "m");
   return {
     files: GATE_TIERS.flatMap((tier) => selectTests(tier, files, []))
+      .filter((test) => task === "test:sim" || parts.includes(partOfVerySlow(test)))
       .filter((test) => imports.test(Deno.readTextFileSync(join(ROOT, test)))),
     mark,
   };
 }
 
-/** Builds the program that a tier's tests start, and returns the variables by which they find it. */
-async function buildProgram(tier: Tier, folder: string): Promise<Record<string, string>> {
-  if (tier !== "test:journeys") {
+/** Builds the program that tests start, and returns the variables by which they find it. */
+async function buildProgram(
+  isExecutable: boolean,
+  folder: string,
+): Promise<Record<string, string>> {
+  if (!isExecutable) {
     // The same modules as in the executable, which takes longer to build. The sources load too slowly.
     const args = ["run", "-A", "tests/e2e/shared/program.ts", join(folder, "program")];
     return { OVID_PROGRAM: (await runDeno(args)).trim() };
@@ -139,6 +151,15 @@ async function buildProgram(tier: Tier, folder: string): Promise<Record<string, 
   const executable = join(folder, "ovid");
   await runDeno(["task", "compile", "--self-extracting", "--level", "1", "--out", executable]);
   return { OVID_PROGRAM: executable, OVID_BINARY: executable, OVID_CACHE: join(folder, "cache") };
+}
+
+const partIfAny = (test: string): Part | undefined =>
+  tierOf(test) === "test:e2e" ? partOf(test) : undefined;
+
+/** What the tests of a file start. */
+function programOf(test: string): "nothing" | "modules" | "executable" {
+  if (GATE_TIERS.includes(tierOf(test))) return "nothing";
+  return partIfAny(test)?.needsExecutable ? "executable" : "modules";
 }
 
 /** The steps that may run side by side, and those that run alone afterwards. */
@@ -155,11 +176,11 @@ async function planSteps(
   };
   const together: TestStep[] = [];
   const alone: TestStep[] = [];
-  for (const [tier, own] of Map.groupBy(tests, tierOf)) {
+  for (const [program, own] of Map.groupBy(tests, programOf)) {
     const env = {
       ...shared,
       ...options.isQuick && { OVID_QUICK: "1" },
-      ...!GATE_TIERS.includes(tier) && await buildProgram(tier, runner.folder),
+      ...program !== "nothing" && await buildProgram(program === "executable", runner.folder),
     };
     for (const [name, files] of groupTests(own)) {
       const report = join(runner.folder, `${name.replaceAll("/", "-")}.xml`);
@@ -171,6 +192,7 @@ async function planSteps(
       (files.some((file) => runsAlone(file, options)) ? alone : together).push({
         ...step,
         timed: files,
+        part: files.map(partIfAny)[0],
       });
     }
   }
@@ -178,13 +200,14 @@ async function planSteps(
     const { files, mark } = options.deferred;
     for (const [group, own] of groupTests(files)) {
       const step = runner.testStep(`${group} ${mark}`, own, [`--filter=${mark}`]);
-      together.push({ ...step, env: shared, timed: [step.name] });
+      const part = task === "test:e2e" ? own.map(partOfVerySlow)[0] : undefined;
+      together.push({ ...step, env: shared, timed: [step.name], part });
     }
   }
   if (options.withExamples) {
     const args = [...DENO_TEST, "--doc", "--ignore=dist,**/*_test.ts"];
     const name = "examples in comments and pages";
-    together.unshift({ name, args, env: shared, timed: [name] });
+    together.unshift({ name, args, env: shared, timed: [name], part: EXAMPLES_PART });
   }
   return { together, alone };
 }
@@ -192,19 +215,22 @@ async function planSteps(
 async function runTests(
   runner: StepRunner,
   options: Options,
-): Promise<{ totals: Totals; times: FileTime[] }> {
+): Promise<{ totals: Totals; times: FileTime[]; secondsByPart: Map<Part, number> }> {
   const { together, alone } = await planSteps(runner, options);
   const totals: Totals[] = [];
   const times: FileTime[] = [];
+  const secondsByPart = new Map<Part, number>();
   Deno.mkdirSync(TIMES_FOLDER, { recursive: true });
   const timesPath = join(TIMES_FOLDER, `${options.task.replace(":", "_")}.json`);
   async function run(step: TestStep): Promise<GateStepResult> {
     const start = performance.now();
     const outcome = await runner.run(step, step.env);
+    const seconds = (performance.now() - start) / 1000;
+    if (step.part) secondsByPart.set(step.part, (secondsByPart.get(step.part) ?? 0) + seconds);
     if (options.isVerbose && outcome.success) console.log(outcome.output.trimEnd());
     else if (outcome.success) readStaleSeeds(outcome.output).forEach((line) => console.log(line));
     const taken: FileTime[] = step.report === undefined
-      ? [[step.name, (performance.now() - start) / 1000]]
+      ? [[step.name, seconds]]
       // A module that fails to load leaves no report.
       : readFileTimes(await Deno.readTextFile(step.report).catch(() => ""));
     times.push(...taken);
@@ -230,12 +256,20 @@ async function runTests(
     runSteps(chain(others, long), { stepsMax: options.jobs - 1, run, print }),
   ]);
   await runSteps(alone, { stepsMax: 1, run, print });
-  return { totals: addTotals(totals), times };
+  return { totals: addTotals(totals), times, secondsByPart };
 }
 
 function* chain<T>(first: Iterable<T>, second: Iterable<T>): Generator<T> {
   yield* first;
   yield* second;
+}
+
+/** The parts of `test:e2e` that `--part` names, or else all that `tiers` have. */
+function readParts(call: ParsedArguments, tiers: readonly Tier[]): readonly Part[] {
+  const names = call.value("part")?.split(",");
+  if (tiers.includes("test:e2e")) return names?.map(partNamed) ?? PARTS;
+  if (names === undefined) return [];
+  throw new UsageError("Only test:e2e has parts: run deno task test:e2e --part NAME");
 }
 
 /** @throws {UsageError | RangeError} if the arguments are wrong. */
@@ -258,7 +292,9 @@ async function readOptions(call: ParsedArguments): Promise<Options> {
   // The tests of `test:e2e` mostly wait for processes. Any other file needs a processor.
   const jobs = navigator.hardwareConcurrency + (tiers.includes("test:e2e") ? 1 : 0);
   const isWhole = paths.length === 0 && filter === undefined;
-  const tests = [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))];
+  const parts = readParts(call, tiers);
+  const tests = [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))]
+    .filter((test) => !call.has("part") || parts.some((part) => part === partIfAny(test)));
   const base = call.value("changed");
   const leftOut = base === undefined ? new Map() : unaffectedTests(tests, changedPaths(base, ROOT));
   const omitted = new Set([...leftOut.values()].flat());
@@ -266,9 +302,10 @@ async function readOptions(call: ParsedArguments): Promise<Options> {
     task,
     tests: tests.filter((test) => !omitted.has(test)),
     leftOut,
-    withExamples: tiers.includes("test:e2e") && isWhole,
+    parts: isWhole && base === undefined ? parts : [],
+    withExamples: parts.includes(EXAMPLES_PART) && isWhole,
     isQuick: isGate && isWhole,
-    deferred: isWhole ? deferredTests(task, files) : undefined,
+    deferred: isWhole ? deferredTests(task, parts, files) : undefined,
     flags: filter === undefined ? [] : [`--filter=${filter}`],
     seed: call.integer("seed", 0, SEED_MAX) ??
       (task === "nightly" ? randomInt(SEED_MAX) : undefined),
@@ -287,8 +324,12 @@ async function main(options: Options): Promise<void> {
     console.log(`Left out, as nothing changed that concerns ${area}: ${tests.join(" ")}`);
   }
   await withStepRunner(async (runner) => {
-    const { totals: { passed, failed, skipped }, times } = await runTests(runner, options);
+    const { totals: { passed, failed, skipped }, times, secondsByPart } = await runTests(
+      runner,
+      options,
+    );
     if (times.length > 1) console.log(["Slowest:", ...formatSlowest(times, SLOWEST)].join("\n"));
+    for (const part of options.parts) console.log(formatBudget(part, secondsByPart.get(part) ?? 0));
     const missed = skipped.filter((name) => !maySkip(name));
     const totals = { passed, failed: failed + missed.length, skipped: skipped.filter(maySkip) };
     for (const name of totals.skipped) console.log(`skipped: ${name}`);

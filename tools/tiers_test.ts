@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { join } from "@std/path";
-import { projectFiles, ROOT } from "./files.ts";
-import { groupTests, selectTests, tierOf, TIERS } from "./tiers.ts";
+import { importsRig, projectFiles, ROOT } from "./files.ts";
+import { GATE_TIERS, groupTests, selectTests, tierOf, TIERS } from "./tiers.ts";
 
 const tiers = {
   "core/id_test.ts": "test",
@@ -15,7 +15,7 @@ const tiers = {
   "tests/nightly/search_test.ts": "test:nightly",
   "box/nightly/a_test.ts": "test:nightly",
   "tests/master/master_test.ts": "test:e2e",
-  "tests/journeys/kill_test.ts": "test:journeys",
+  "tests/journeys/kill_test.ts": "test:e2e",
 };
 const tests = Object.keys(tiers);
 
@@ -29,13 +29,10 @@ Deno.test("selectTests() gives each test of the project to exactly one tier", as
   assertEquals(selected.sort(), files.filter((file) => file.endsWith("_test.ts")));
 });
 
-Deno.test("no test that .ci/run runs has a limit on real time", async () => {
+Deno.test("no test of the gate has a limit on real time", async () => {
   const files = await projectFiles(ROOT);
-  const timed = TIERS.slice(0, 3).flatMap((tier) => selectTests(tier, files, []))
-    .filter((test) =>
-      /^import .*\/real_time\.ts";$/m.test(Deno.readTextFileSync(join(ROOT, test)))
-    );
-  assertEquals(timed, []);
+  const tests = GATE_TIERS.flatMap((tier) => selectTests(tier, files, []));
+  assertEquals(tests.filter((test) => importsRig(test, "real_time.ts")), []);
 });
 
 Deno.test("no file has a name that Deno takes for a test, but the tiers do not", async () => {

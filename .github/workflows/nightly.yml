@@ -14,7 +14,10 @@ jobs:
       fail-fast: false
       matrix:
         task:
-          - test:e2e
+          - test:e2e --part builds,releases
+          - test:e2e --part servers,course,browser
+          - test:e2e --part long,commands
+          - test:e2e --part boxes
           - test:e2e --busy 2
           - test:nightly
           - nightly

@@ -7,12 +7,12 @@ import { gridFolder } from "../../admin/folders.ts";
 import { foldersIn, journalsIn } from "../../admin/offline/journals.ts";
 import { loadGrid } from "../../box/mod.ts";
 import { dumpOf } from "../rigs/dump.ts";
-import { slow } from "../rigs/slow.ts";
+import { slow, verySlow } from "../rigs/slow.ts";
 import { archiveNames, readArchive } from "./data_archive.ts";
 import { unpack, whole } from "./data_open.ts";
 import { serviceArchiveNames, type SiteArchive } from "./service/archive.ts";
 import { Site } from "./service/site.ts";
-import { isQuick } from "./tiers.ts";
+import { tierOfArchive } from "./tiers.ts";
 import { edit, setDeploy } from "./workflows/check.ts";
 import { storedEntities } from "./workflows/stored_entities.ts";
 
@@ -29,7 +29,7 @@ function asAnswered(state: { visits?: Map<string, { at: Date; tags: Set<string> 
 }
 
 for (const name of serviceArchiveNames()) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
   tier.test(`a dump of ${name} has each diary`, async () => {
     using site = new Site(readArchive(name));
     const grid = await loadGrid(site.gridFile(-1));
@@ -52,7 +52,7 @@ for (const name of serviceArchiveNames()) {
 }
 
 for (const name of archiveNames("").filter((name) => name.includes("_workflows_"))) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
   tier.test(
     `a dump of ${name} has its runs, and upgraded states with their defaults`,
     async () => {

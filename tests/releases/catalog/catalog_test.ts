@@ -5,10 +5,10 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { globSync, rmSync } from "node:fs";
 import { backupGrid, restoreGrid } from "../../../box/mod.ts";
-import { slow } from "../../rigs/slow.ts";
+import { slow, verySlow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import { Site } from "../service/site.ts";
-import { isQuick } from "../tiers.ts";
+import { tierOfArchive } from "../tiers.ts";
 import { edit } from "../workflows/check.ts";
 import { addPoint, type CatalogArchive, checkQueues, checkRound, writeRound } from "./catalog.ts";
 import type { Round } from "./rounds.ts";
@@ -44,7 +44,7 @@ async function checkPoint(site: Site<CatalogArchive>, time: number, round: Round
 }
 
 for (const name of archiveNames("").filter((name) => name.includes("_catalog_"))) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
 
   tier.test(`${name} and its chain of backups go on, and its points can be restored`, async () => {
     using site = new Site<CatalogArchive>(readArchive(name));

@@ -7,11 +7,11 @@ import { rmSync } from "node:fs";
 import { gridFolder } from "../../../admin/folders.ts";
 import { backupGrid, loadGrid, restoreGrid } from "../../../box/mod.ts";
 import { dumpOf } from "../../rigs/dump.ts";
-import { slow } from "../../rigs/slow.ts";
+import { slow, verySlow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
-import { isQuick } from "../tiers.ts";
+import { tierOfArchive } from "../tiers.ts";
 import { edit } from "../workflows/check.ts";
 import { checkPlansEnd, checkProbes, sendPlan } from "./check.ts";
 
@@ -57,7 +57,7 @@ const converted = { type: "is", state: "draft", changes: 1 };
 const names = archiveNames("").filter((name) => name.includes("_compatibility_"));
 
 for (const name of names) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
 
   tier.test(`the agents of ${name} keep their entities`, async () => {
     using site = await unpack(name);
@@ -71,7 +71,7 @@ for (const name of names) {
 }
 
 for (const name of names.filter((name) => name.startsWith("0.6.0"))) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
 
   tier.test(`the open runs of ${name} keep their rules, and a new run has today's`, async () => {
     using site = await unpack(name);

@@ -4,15 +4,15 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { crc32c } from "../../../core/data/crc.ts";
-import { slow } from "../../rigs/slow.ts";
+import { slow, verySlow } from "../../rigs/slow.ts";
 import { readArchive } from "../data_archive.ts";
-import { isQuick, startsInGate } from "../tiers.ts";
+import { startsInGate, tierOfArchive } from "../tiers.ts";
 import { type ServiceArchive, serviceArchiveNames } from "./archive.ts";
 import { checkOpensWhole } from "./check.ts";
 import { Site } from "./site.ts";
 
 for (const name of serviceArchiveNames().filter(startsInGate)) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
   tier.test(
     `${name} has its entities and its answers, and its pending work ends once`,
     async () => {

@@ -2,11 +2,11 @@
 // from new messages. If a test here fails, do not write the archives again: users have such data.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { slow } from "../../rigs/slow.ts";
+import { slow, verySlow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
-import { isQuick } from "../tiers.ts";
+import { tierOfArchive } from "../tiers.ts";
 import { edit } from "../workflows/check.ts";
 import { checkStoredValues, checkWorkEnds, type Service } from "./check.ts";
 
@@ -23,7 +23,7 @@ async function run(
 }
 
 for (const name of archiveNames("").filter((name) => name.includes("_undeclared_"))) {
-  const tier = isQuick(name) ? Deno : slow;
+  const tier = tierOfArchive(name, { slow, verySlow });
 
   tier.test(`the pending work of ${name} ends with its undeclared fields`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
