@@ -6,7 +6,6 @@ import { alertsFile, realDurations } from "../../cli/export/alerts.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT, runDeno } from "../files.ts";
 import { agentBlocks, gatewayBlocks } from "./agents.ts";
-import { alertBlocks } from "./alerts.ts";
 import { apiPages } from "./api.ts";
 import { commandBlocks, protocolCommandBlocks } from "./commands.ts";
 import { contractBlocks, deviceBlocks, protocolBlocks, serviceBlocks } from "./contract.ts";
@@ -18,7 +17,6 @@ import { gridBlocks, gridSchemaText, protocolGridBlocks } from "./grid.ts";
 type Blocks = Readonly<Record<string, string>>;
 
 const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
-  "docs/reference/metrics.md": alertBlocks,
   ...apiPages,
   "docs/reference/commands.md": commandBlocks,
   "docs/reference/contract.md": contractBlocks,
