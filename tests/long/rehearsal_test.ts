@@ -166,7 +166,7 @@ for (const [where, place] of Object.entries(places)) {
 
   Deno.test(`a rehearsal on ${where} finds that upgrade() is missing`, () => {
     const { failure } = find(rehearse(withoutUpgrade, place));
-    assertMatch(failure, /new code.* has version 1, .*\n.*needs upgrade\(/);
+    assertMatch(failure, /new code.* has version 1, .*\n.*needs a step in `upgrade`/);
   });
 
   Deno.test(`a rehearsal on ${where} finds another apply() under the same version, without a model`, () => {

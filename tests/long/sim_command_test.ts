@@ -49,7 +49,7 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
     [["kvs", "1", "--runs", "0"], "expected a whole number from 1"],
     [["kvs", "1", "--guided"], "Cannot use --guided for one run"],
     [["kvs", "1", "--runs", "2", "--trace", "x"], "Cannot use --trace for more than one run"],
-    [["tests/sim/canaries_test.ts", "1"], "Cannot load scenario tests/sim/canaries_test.ts"],
+    [["core/id.ts", "1"], "Cannot load scenario core/id.ts"],
     [["nothing.ts", "1"], "/nothing.ts: there is no such file"],
   ];
   const runs = await Promise.all(refusals.map(([args]) => sim(...args)));
