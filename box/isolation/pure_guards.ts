@@ -4,6 +4,7 @@
 
 import { packageCalling } from "../../core/call_site.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { assert } from "../../core/error.ts";
 import { isInHandlers } from "../../core/in_handlers.ts";
 import { describeImpureCall, impureFunctions, runningPure } from "../../core/pure_code.ts";
 
@@ -16,6 +17,8 @@ export function installPureGuards(): void {
   if (isInstalled) return;
   isInstalled = true;
   for (const [path, names] of impureFunctions) {
+    // Reading `process` would load Node's library. In Deno its clocks call `performance.now`, which is guarded.
+    if (path.startsWith("process")) continue;
     const owner = path.split(".").reduce((at, part) => fieldsOf(at[part]), fieldsOf(globalThis));
     for (const name of names) guardFunction(owner, name, `${path}.${name}()`);
   }
@@ -24,14 +27,12 @@ export function installPureGuards(): void {
 
 function guardFunction(owner: object, name: string, call: string): void {
   const real: unknown = Reflect.get(owner, name);
-  // Node has no Temporal.
-  if (typeof real !== "function") return;
+  assert(typeof real === "function", "the runtime has each impure function");
   const guard = function (this: unknown, ...args: unknown[]): unknown {
     if (runningPure !== undefined) refuse(call, guard);
     return real.apply(this, args);
   };
-  // `process.hrtime` has the member `bigint`.
-  Reflect.set(owner, name, Object.assign(guard, real));
+  Reflect.set(owner, name, guard);
 }
 
 function guardDate(): void {

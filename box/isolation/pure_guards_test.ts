@@ -19,12 +19,14 @@ const reads = {
   "new Date()": [() => new Date(), () => new Day()],
   "Date()": [() => Date()],
   "Math.random()": [() => Math.random(), () => [1].map(Math.random)],
-  "performance.now()": [() => performance.now()],
+  "performance.now()": [
+    () => performance.now(),
+    () => process.hrtime(),
+    () => process.hrtime.bigint(),
+    () => process.uptime(),
+  ],
   "crypto.randomUUID()": [() => crypto.randomUUID()],
   "crypto.getRandomValues()": [() => crypto.getRandomValues(new Uint8Array(1))],
-  "process.hrtime()": [() => process.hrtime()],
-  "process.hrtime.bigint()": [() => process.hrtime.bigint()],
-  "process.uptime()": [() => process.uptime()],
   "Temporal.Now.plainDateISO()": [() => Temporal.Now.plainDateISO()],
 };
 
