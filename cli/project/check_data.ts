@@ -14,7 +14,12 @@ import {
 } from "../../core/grid/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
-import { readManifest, requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
+import {
+  readManifest,
+  requireOwn,
+  requireUndivided,
+  unnamedIn,
+} from "../../box/journal/manifest.ts";
 import { agentNameOf, findMisreading } from "../../box/journal/meanings.ts";
 import { type AgentInstance, attrsOf } from "../../core/host/handlers/instance.ts";
 import { isLedgerRecord, ledgerField, workIn } from "../../core/host/records/ledger.ts";
@@ -43,6 +48,7 @@ import { EntityCheck, type EntityProblem } from "./check_entities.ts";
 import { type WaitingLists, waitingListsOf } from "./check_lists.ts";
 import { checkWork } from "./check_work.ts";
 import { AnswerCheck } from "./check_answers.ts";
+import { describeUnnamed } from "./verdict_lines.ts";
 
 /** The result for one agent's data, or for a whole box's data. */
 export interface DataVerdict {
@@ -56,6 +62,8 @@ export interface DataVerdict {
   readonly fault?: string;
   /** A risk of the deploy that does not fail the check. */
   readonly warning?: string;
+  /** The agents that have data on the box, though the grid no longer names them. */
+  readonly unnamed?: readonly string[];
   /** The lists that will wait after the deploy. */
   readonly waiting?: WaitingLists | undefined;
   /** The first entities for which `verify` has found a problem. */
@@ -91,6 +99,7 @@ export async function checkData(
   await requireWhole(folder);
   readSecret(folder);
   const verdicts: DataVerdict[] = [];
+  const ofUnnamed: DataVerdict[] = [];
   const tell = sometimes(onProgress);
   let hasUnchecked = false;
   const boxes = only ?? grid.boxes;
@@ -107,6 +116,8 @@ export async function checkData(
       requireVersion(grid, readConfigAgent(box, images.get(configAgentOn(box))).progress);
       requireUndivided(journal, { grid, box }, images.keys());
       await requireOwn(journal, { grid, box, definitions, images });
+      const unnamed = unnamedIn({ images, grid });
+      if (unnamed.length > 0) ofUnnamed.push({ box, unnamed });
       const manifest = await readManifest(journal, grid, box);
       for (const entry of agentsOf(grid, box)) {
         const definition = definitions.get(entry.type);
@@ -144,9 +155,12 @@ export async function checkData(
       verdicts.push({ box, fault: messageOf(error) });
     }
   }
-  if (verdicts.length > 0 || hasUnchecked) return verdicts;
-  const names = boxes.map((box) => folderNames(box)[0]).join(", ");
-  throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
+  if (verdicts.length > 0 || hasUnchecked) return [...verdicts, ...ofUnnamed];
+  const others = [...new Set(ofUnnamed.flatMap(({ unnamed = [] }) => unnamed))];
+  const has = others.length > 0
+    ? `only ${describeUnnamed(others)}`
+    : `no data of ${boxes.map((box) => folderNames(box)[0]).join(", ")}`;
+  throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has ${has}`);
 }
 
 /**

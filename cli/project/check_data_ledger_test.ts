@@ -1,4 +1,4 @@
-import { assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
 import { fileNameOf } from "../../admin/folders.ts";
@@ -8,6 +8,7 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { Stepper } from "../../tests/rigs/stepper.ts";
 import { checkData } from "./check_data.ts";
+import { verdictLines } from "./verdict_lines.ts";
 
 const reminder = (timer) =>
   defineAgent({
@@ -41,4 +42,27 @@ Deno.test("checkData() finds the work of an agent without state when only its st
     definitions: new Map([["reminder", reminder("renamed")]]),
   });
   assertMatch(fault, /alarm due is pending 1 time/);
+});
+
+Deno.test("checkData() names the data of an agent that the grid has lost or renamed", async () => {
+  using workspace = new Workspace();
+  const agent = new Stepper(reminder("due"), {});
+  agent.request("ann", 1, { type: "set" });
+  const box = "127.0.0.1:5000";
+  const images = new Map([["kept", agent.image], ["gone", agent.image]]);
+  await writeImages(join(workspace.path, fileNameOf(box), "journal"), images);
+  const checkWith = (id) =>
+    checkData(workspace.path, {
+      grid: {
+        boxes: [box],
+        agents: new Map([[id, { id, box, type: "reminder", attrs: {}, routes: new Map() }]]),
+      },
+      definitions: new Map([["reminder", reminder("due")]]),
+    });
+  const [kept, ...others] = verdictLines(await checkWith("kept"));
+  assertMatch(kept, /: kept can read its data/);
+  assertEquals(others, [
+    `${box}: warning: nothing will serve the data of gone, which the grid file no longer names`,
+  ]);
+  await assertRejects(() => checkWith("renamed"), Error, "it has only data of kept, gone, which");
 });

@@ -14,7 +14,13 @@ export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
   const titleOf = (verdict: DataVerdict) => `${ownerOf(verdict)} on ${verdict.box}`;
   /** Who first had each list of entities. The replicas of a group usually have the same one. */
   const listed = new Map<string, string>();
-  return [...Map.groupBy(verdicts, titleOf)].flatMap(([title, parts]) => {
+  const named = verdicts.filter(({ unnamed }) => unnamed === undefined);
+  const ofUnnamed = verdicts.flatMap(({ box, unnamed }) =>
+    unnamed === undefined
+      ? []
+      : `${box}: warning: nothing will serve the ${describeUnnamed(unnamed)}`
+  );
+  return [...Map.groupBy(named, titleOf)].flatMap(([title, parts]) => {
     const [first] = parts;
     if (first === undefined) return [];
     const faults = parts.flatMap(({ fault }) => fault ?? []);
@@ -32,8 +38,11 @@ export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
       ...entities.length === 0 ? [] : [earlier === title ? list : `  as for ${earlier}`],
       ...entities.length > entitiesShownMax ? [`  --json names ${entities.length} of them`] : [],
     ];
-  });
+  }).concat(ofUnnamed);
 }
+
+export const describeUnnamed = (agents: readonly string[]): string =>
+  `data of ${agents.join(", ")}, which the grid file no longer names`;
 
 /** What was checked of an agent: the records after its snapshot, and its runs or entities. */
 function amountOf(parts: readonly DataVerdict[]): string {
