@@ -27,7 +27,8 @@ const player = defineAgent({
   record: z.object({ passes: z.int() }),
   durable: () => ({ passes: 0 }),
   apply: (durable, { passes }) => void (durable.passes = passes),
-  start: (_state, ctx) => ctx.setTimer("serve", 100),
+  // If both served, two balls could cross.
+  start: (_state, ctx) => void (ctx.self === "a" && ctx.setTimer("serve", 100)),
   on: {
     ball(state, { passes }, ctx) {
       if (passes <= state.durable.passes) return;
