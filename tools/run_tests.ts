@@ -38,7 +38,7 @@ import {
   TIERS,
 } from "./tiers.ts";
 
-const SYNOPSIS = "[--tier NAME] [--part NAME,...] [--nightly] [--filter TEXT] [--seed N] " +
+const SYNOPSIS = "[--tier NAME] [--part NAMES] [--nightly] [--filter TEXT] [--seed N] " +
   "[--jobs N] [--busy N] [--changed COMMIT] [--may-skip TEXT] [--verbose] [PATH ...]";
 
 /** Tests that need the machine to themselves. */

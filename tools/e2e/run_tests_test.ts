@@ -62,3 +62,16 @@ Deno.test("in CI a skipped test fails the run, unless --may-skip names it", asyn
   );
   assertMatch(allowed.text, /\nok: 0 passed, 0 failed, 1 skipped,/);
 });
+
+Deno.test("deno task test:e2e --part runs only the files of those parts", async () => {
+  const { code, text } = await task("test:e2e", "--part", "exports,long", "../tests/master");
+  assertEquals(code, 1);
+  assertMatch(text, /^Running 0 files/);
+  const [unknown, other] = [
+    await task("test:e2e", "--part", "box"),
+    await task("test", "--part", "long"),
+  ];
+  assertEquals([unknown.code, other.code], [2, 2]);
+  assertMatch(unknown.text, /^Cannot run the part "box", expected one of journeys, /);
+  assertMatch(other.text, /^Only test:e2e has parts/);
+});
