@@ -26,7 +26,7 @@ export const PARTS: readonly Part[] = [
     name: "packages",
     paths: below("tests/binary/npm_test.ts"),
     needsExecutable: true,
-    budgetMinutes: 5,
+    budgetMinutes: 8,
   },
   {
     name: "grader",

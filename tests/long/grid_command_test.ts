@@ -174,7 +174,7 @@ Deno.test("ovid sim GRID: the model finds an agent that counts twice, and the co
     "ctx.append({ amount });",
     "ctx.append({ amount });\nctx.append({ amount });",
   );
-  const batch = await folder.ovid("sim", "./mine.json", "1", "--runs", "40", "--jobs", "2");
+  const batch = await folder.ovid("sim", "./mine.json", "1", ...firstFailure);
   assertEquals(batch.code, 10, batch.out + batch.err);
   assertStringIncludes(batch.out, "The history is not linearizable");
   const [, seed = ""] = /Again with:\n {2}ovid sim \.\/mine\.json (\d+)\n/.exec(batch.out) ?? [];
@@ -199,11 +199,11 @@ Deno.test("the example of Raft is right, and would not be if servers forgot thei
   for (const name of ["raft.ts", "raft.json", "one_leader.ts"]) {
     await folder.write(name, await Deno.readTextFile(join(root, "examples/own_agent", name)));
   }
-  const flags = ["sim", "raft.json", "1", "--runs", "100", "--until-failure", "--jobs", "1"];
-  const right = await folder.ovid(...flags);
+  const search = ["sim", "raft.json", "1", "--until-failure", "--jobs", "1", "--runs"];
+  const right = await folder.ovid(...search, seeds);
   assertEquals(right.code, 0, right.out + right.err);
   await folder.edit("raft.ts", "durable.votedFor = record.votedFor;", "");
-  const wrong = await folder.ovid(...flags);
+  const wrong = await folder.ovid(...search, "100");
   assertEquals(wrong.code, 10, wrong.out + wrong.err);
   assertMatch(wrong.out, /one_leader\.ts is broken: n\d and n\d lead in term/);
 });

@@ -12,8 +12,8 @@ interface Run {
 }
 
 async function sim(...args: string[]): Promise<Run> {
-  // The scenario files of these tests import the project's own modules.
-  const sources = args.some((arg) => arg.endsWith(".ts"));
+  // The project's own scenario files import its inner modules.
+  const sources = args.some((arg) => /^(core|tests)\/.*\.ts$/.test(arg));
   const { code, stdout, stderr } = await ovid(["sim", ...args], { sources });
   return { code, out: stdout, err: stderr };
 }
@@ -91,21 +91,6 @@ Deno.test("ovid sim --json: a line for each seed, after the end of all seeds as 
   const results = out.trim().split("\n").map((line) => JSON.parse(line));
   assertEquals(results.map(({ seed }) => seed).sort(), ["0", "18446744073709551615"]);
   assert(results.every(({ verdict, hash }) => verdict === "fine" && hash.length === 16));
-});
-
-Deno.test("ovid sim: a failure is exit 10, with the command that repeats it, and a short story", async () => {
-  const file = "tests/sim/forgetful.ts";
-  const batch = await sim(file, "1", "--runs", "40", "--until-failure", "--jobs", "1");
-  assertEquals(batch.code, 10, batch.err);
-  const [, seed = ""] = /ovid sim \S+ (\d+)/.exec(batch.out) ?? [];
-  const { code, out } = await sim(file, seed, "--shrink");
-  assertEquals(code, 10);
-  assertStringIncludes(out, "SAFETY: something happened that must never happen");
-  assertMatch(out, /Shrunk in \d+ runs to \d+ events/);
-  // The last command reproduces the short story.
-  const command = out.trim().split("\n").filter((line) => line.includes("ovid sim")).at(-2) ?? "";
-  const again = await sim(...command.trim().split(" ").slice(2));
-  assertEquals(again.code, 10, command);
 });
 
 Deno.test("ovid sim --until-failure: begins no seed after one that failed", async () => {

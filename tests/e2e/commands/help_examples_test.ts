@@ -12,11 +12,16 @@ import { searchSize } from "../../rigs/search_size.ts";
 /** How long an example may take before it is killed, and has failed. */
 const endMsMax = 300_000;
 
+const fewStates = searchSize("--states 5000", "");
+
 /** Replacements for lines that take long, draw a seed, or use fixed ports or the project's own folder by default. */
 const adapted: Readonly<Record<string, (port: () => number) => string>> = {
   "ovid bench": () => "ovid bench text --rounds 1",
   "ovid bench scale --svg scale.svg": () => "ovid bench scale --rounds 1 --svg scale.svg",
   "ovid box": () => "ovid box examples/kvs/grid.json",
+  "ovid explore vr": () => `ovid explore vr ${fewStates}`,
+  "ovid explore vr --crashes 1 --timers 0": () =>
+    `ovid explore vr --crashes 1 --timers 0 ${fewStates}`,
   "ovid explore lease": () => "ovid explore lease --states 5000",
   "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --time-limit 5": () =>
     "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --time-limit 2 --recovery 2",
