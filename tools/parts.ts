@@ -43,7 +43,7 @@ export const PARTS: readonly Part[] = [
   {
     name: "builds",
     paths: below("tests/binary/", "tests/systems/", "tools/release/"),
-    budgetMinutes: 30,
+    budgetMinutes: 25,
   },
   {
     name: "releases",
@@ -53,7 +53,7 @@ export const PARTS: readonly Part[] = [
       "tests/e2e/storage/lost_disk_test.ts",
       "tests/e2e/storage/replicated_store_test.ts",
     ),
-    budgetMinutes: 30,
+    budgetMinutes: 35,
   },
   {
     name: "servers",
@@ -69,7 +69,7 @@ export const PARTS: readonly Part[] = [
       "tests/e2e/operations/alerts/",
       "tests/e2e/storage/full_disk_test.ts",
     ),
-    budgetMinutes: 30,
+    budgetMinutes: 40,
   },
   {
     name: "course",
@@ -87,9 +87,9 @@ export const PARTS: readonly Part[] = [
       "tests/e2e/plugins/",
       "tools/",
     ),
-    budgetMinutes: 30,
+    budgetMinutes: 60,
   },
-  { name: "boxes", paths: /^/, budgetMinutes: 30 },
+  { name: "boxes", paths: /^/, budgetMinutes: 90 },
 ];
 
 /** The part of a file of `test:e2e`. */

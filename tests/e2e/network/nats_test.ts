@@ -51,15 +51,20 @@ Deno.test({
       Deno.writeTextFileSync(path, JSON.stringify({ agents, links: { nats: nats?.url } }));
       return new Running(["box", path, box, "--new", "--insecure", "--supervised", ...flags]);
     };
-    await using realA = start(real, a);
-    await realA.up();
-    await using copyA = start(copy, a, "--port-offset=2");
-    await using copyB = start(copy, b, "--port-offset=2");
-    await Promise.all([copyA.up(), copyB.up()]);
     const isLinked = async (workspace, ...flags) => {
       const args = ["status", workspace.file("grid.json"), a, "--insecure", "--json", ...flags];
       return /"up": ?true/.test((await ovid(args)).stdout);
     };
+    await using realA = start(real, a);
+    {
+      // A grid begins only with all its boxes.
+      await using realB = start(real, b);
+      await Promise.all([realA.up(), realB.up()]);
+    }
+    await eventually("the real box is alone", async () => !await isLinked(real), 60_000);
+    await using copyA = start(copy, a, "--port-offset=2");
+    await using copyB = start(copy, b, "--port-offset=2");
+    await Promise.all([copyA.up(), copyB.up()]);
     await eventually("the copy links", () => isLinked(copy, "--port-offset=2"), 60_000);
     assertEquals(await isLinked(real), false);
   },

@@ -164,7 +164,7 @@ async function ship(
   const { apply, ...all } = Object.fromEntries(
     await deploy(...system === "systemd" ? [] : ["--change"]),
   );
-  for (const unit of Object.values(all).slice(-1)) {
+  for (const [, unit] of Object.entries(all).filter(([name]) => boxes.has(name)).slice(-1)) {
     const isReady = async () => (await start(unit.probe, unit).end()).success;
     await eventually("a probe succeeds", isReady);
   }
