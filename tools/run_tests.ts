@@ -294,7 +294,9 @@ async function readOptions(call: ParsedArguments): Promise<Options> {
   const isWhole = paths.length === 0 && filter === undefined;
   const parts = readParts(call, tiers);
   const tests = [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))]
-    .filter((test) => call.value("part") === undefined || parts.some((part) => part === partIfAny(test)));
+    .filter((test) =>
+      call.value("part") === undefined || parts.some((part) => part === partIfAny(test))
+    );
   const base = call.value("changed");
   const leftOut = base === undefined ? new Map() : unaffectedTests(tests, changedPaths(base, ROOT));
   const omitted = new Set([...leftOut.values()].flat());
