@@ -38,7 +38,7 @@ Deno.test("no test of a part that .ci/run runs has a limit on real time", () => 
   assertEquals(own.filter((test) => importsRig(test, "real_time.ts")), []);
 });
 
-Deno.test("partNamed() lists the parts for a name that is none", () => {
+Deno.test("partNamed() lists the parts for an unknown name", () => {
   assertThrows(() => partNamed("box"), RangeError, 'the part "box", expected one of journeys, ');
 });
 

@@ -5,6 +5,7 @@ import { printable } from "../../core/text/escape.ts";
 import { count, plural } from "../../core/text/wording.ts";
 import type { DataVerdict } from "./check_data.ts";
 import { describeWaiting } from "./check_lists.ts";
+import { describeUnnamed } from "./unnamed_data.ts";
 
 const entitiesShownMax = 100;
 
@@ -40,9 +41,6 @@ export function verdictLines(verdicts: readonly DataVerdict[]): string[] {
     ];
   }).concat(ofUnnamed);
 }
-
-export const describeUnnamed = (agents: readonly string[]): string =>
-  `data of ${agents.join(", ")}, which the grid file no longer names`;
 
 /** What was checked of an agent: the records after its snapshot, and its runs or entities. */
 function amountOf(parts: readonly DataVerdict[]): string {
