@@ -48,7 +48,7 @@ import { EntityCheck, type EntityProblem } from "./check_entities.ts";
 import { type WaitingLists, waitingListsOf } from "./check_lists.ts";
 import { checkWork } from "./check_work.ts";
 import { AnswerCheck } from "./check_answers.ts";
-import { describeUnnamed } from "./unnamed_data.ts";
+import { describeUnnamed } from "../../admin/unnamed_data.ts";
 
 /** The result for one agent's data, or for a whole box's data. */
 export interface DataVerdict {

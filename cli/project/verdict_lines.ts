@@ -5,7 +5,7 @@ import { printable } from "../../core/text/escape.ts";
 import { count, plural } from "../../core/text/wording.ts";
 import type { DataVerdict } from "./check_data.ts";
 import { describeWaiting } from "./check_lists.ts";
-import { describeUnnamed } from "./unnamed_data.ts";
+import { describeUnnamed } from "../../admin/unnamed_data.ts";
 
 const entitiesShownMax = 100;
 

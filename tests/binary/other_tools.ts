@@ -3,6 +3,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { fine, follow, freePorts, makeFolder, npmEnv, run } from "./support.ts";
+import { installFlags } from "./npm_support.ts";
 
 const tools = [
   "@yarnpkg/cli-dist@4.19.0",
@@ -89,8 +90,7 @@ export async function tryTools(test: Deno.TestContext, archive: string): Promise
     "client.test.js": jestTest,
     "typed.ts": typed,
   });
-  const flags = ["--no-audit", "--no-fund", "--prefer-offline"];
-  await fine("npm", ["install", ...flags, archive, ...tools], { cwd });
+  await fine("npm", ["install", ...installFlags, archive, ...tools], { cwd });
   const bin = (name: string) => join(cwd, "node_modules/.bin", name);
   const call = (name: string, ...args: string[]) => fine(bin(name), args, { cwd });
 
