@@ -81,6 +81,8 @@ Deno.test({
       assertEquals(await list(join(folder, "copied")), await list(packed));
     });
 
+    const service = join(scratch, "from-git");
+
     await test.step("from a git URL, it has the same files, and does the same", async () => {
       const cwd = join(scratch, "git");
       await Deno.mkdir(cwd);
@@ -90,7 +92,6 @@ Deno.test({
       await fine("npm", ["ci", ...installFlags], { cwd });
       assertEquals(await installed(cwd), fromArchive);
       await assertWorks(cwd);
-      const service = join(scratch, "from-git");
       await fine("npx", ["ovid", "new", "service", service], { cwd });
       await fine("npm", ["install", ...installFlags], { cwd: service });
       await fine("npm", ["run", "check"], { cwd: service });
@@ -99,6 +100,21 @@ Deno.test({
       const { code, stderr } = await run(join(cwd, "node_modules/.bin/ovid"), [], { cwd, env });
       assertEquals(code, 126);
       assertMatch(stderr, /^ovid: The package is not built: .*--ignore-scripts\n$/);
+    });
+
+    await test.step("a service that --add gives to a project passes the check that it prints", async () => {
+      for (const tool of ["vitest", "jest"]) {
+        // These projects use the packages of the one above them.
+        const cwd = join(service, `with-${tool}`);
+        const manifest = { type: "commonjs", dependencies: { ovid: "*", zod: "4", [tool]: "*" } };
+        await Deno.mkdir(cwd);
+        await Deno.writeTextFile(join(cwd, "package.json"), JSON.stringify(manifest));
+        const add = ["new", "service", "orders", "--add"];
+        const { stdout } = await fine(join(service, "node_modules/.bin/ovid"), add, { cwd });
+        const [setScript = "", check = ""] = stdout.match(/npm (?:pkg|run) .*/g) ?? [];
+        await fine("sh", ["-c", `${setScript} && ${check}`], { cwd });
+        await Deno.remove(cwd, { recursive: true });
+      }
     });
 
     await test.step("a global install from git, which npm would leave broken, says what to add", async () => {

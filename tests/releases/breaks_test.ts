@@ -7,7 +7,7 @@ import { loadGrid } from "../../box/mod.ts";
 import { hasCommit } from "../e2e/shared/older.ts";
 import { Workspace } from "../e2e/shared/support.ts";
 import { skip } from "../rigs/programs.ts";
-import { slow } from "../rigs/slow.ts";
+import { slow, verySlow } from "../rigs/slow.ts";
 import type { Edit } from "./breaks.ts";
 import { archiveNames, type Files, readArchive, writeFiles } from "./data_archive.ts";
 import {
@@ -88,7 +88,7 @@ async function load({ files, grid }: Project, edits: readonly Edit[]): Promise<v
 }
 
 for (const edit of allEdits.filter(isOfArchives)) {
-  slow.test(`each archive that gets ${describeEdit(edit)} needs it`, async () => {
+  verySlow.test(`each archive that gets ${describeEdit(edit)} needs it`, async () => {
     projects ??= readProjects();
     const changed = projects.filter(({ files }) =>
       pathsChangedBy(edit, "archives", files).length > 0
