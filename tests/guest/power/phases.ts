@@ -76,7 +76,7 @@ export const phases: readonly Phase[] = [
     name: "backup, single",
     cuts: 1,
     begin: "repeat back_up_once",
-    condition: "has_file 'single-*/*/journal/*'",
+    condition: "has_file 'single-*/draft/*/journal/*'",
     delayMsMax: 100,
   },
 ];

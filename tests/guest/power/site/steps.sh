@@ -110,7 +110,7 @@ has_file() {
 freeze_when() {
   for ((delay = $1; ; delay /= 4)); do
     until "${@:2}"; do
-      is_writing
+      is_writing || { echo "The writes or a repeated command ended before this held: ${*:2}"; return 1; }
       rest 15
     done
     rest $delay
