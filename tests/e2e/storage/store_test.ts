@@ -244,7 +244,11 @@ Deno.test("an agent without keyedBy starts again, and again after a throw, in th
       queries: { get: "tab" },
       record: add,
       durable: () => new Map(),
-      apply: (tabs, { key, text }) => void tabs.set(key, { count: (tabs.get(key)?.count ?? 0) + 1, text }),
+      // A key keeps its first text, since a slow snapshot would hold on to each text that is replaced.
+      apply(tabs, { key, text }) {
+        const tab = tabs.get(key) ?? { count: 0, text };
+        tabs.set(key, { ...tab, count: tab.count + 1 });
+      },
       on: {
         add: (_, { key, text }, ctx) => (ctx.append({ key, text }), ctx.answer({ type: "tab", count: 0, length: 0 })),
         get: ({ durable }, { key }, ctx) => ctx.answer({ type: "tab", count: durable.get(key).count, length: durable.get(key).text.length }),
