@@ -24,7 +24,10 @@ async function withBox<Result>(
 ): Promise<Result> {
   const counter = { type: "./worker.ts", activities: "./echo.ts", ...site.entry };
   const [box = ""] = site.takeAddresses(1);
-  new BenchBoxes(site, [box], { counters: counter, others: counter }).start(box, flags);
+  new BenchBoxes(site, [box], { counters: counter, others: counter }).start(box, [
+    "--new",
+    ...flags,
+  ]);
   await whenListening(box);
   const { AgentClient } = await loadOvidClient(site);
   const client = new AgentClient<typeof worker>({ agent: "counters", boxes: [box], retryMs: 50 });
